@@ -438,7 +438,7 @@
 - name: commit in doubt released
   about: A coordinator that does not know its outcome discards the intents.
   changes:
-    - function: themis_server.gateway.transactions.coordinator:Coordinator.release
+    - function: themis_server.gateway.transactions.coordinator:TransactionCoordinator.release
       old: self.phase is Phase.IN_DOUBT
       new: "False"
   caught_by: *partial
@@ -456,7 +456,7 @@
 - name: expired record taken for an abort
   about: A coordinator that lost the answer to its commit finds no record, and runs the transaction again.
   changes:
-    - function: themis_server.gateway.transactions.coordinator:Coordinator._abort_unless_committed
+    - function: themis_server.gateway.transactions.coordinator:TransactionCoordinator._abort_unless_committed
       old: StepStatus.ABORTED)
       new: StepStatus.ABORTED, StepStatus.EXPIRED)
   caught_by: *partial

@@ -141,7 +141,7 @@ class Clustered:
             self.calls,
             self,
             self.clock,
-            coordinator=lambda: "node-1",
+            controller=lambda: "node-1",
             metadata=lambda: self.metadata,
             paused_blockers=list,
         )

@@ -101,7 +101,7 @@ class ClusterState(NamedTuple):
     """A summary of the whole cluster."""
 
     topology: Topology
-    coordinator: str | None
+    controller: str | None
     metadata: MetadataState
     metadata_leader: Leader | None
     nodes: dict[str, NodeHealth]
@@ -134,7 +134,7 @@ class ClusterOperations:
         changes: TopologyChanges,
         clock: Clock,
         *,
-        coordinator: Callable[[], str | None],
+        controller: Callable[[], str | None],
         metadata: Callable[[], MetadataState],
         paused_blockers: Callable[[], Sequence[Job]],
     ) -> None:
@@ -147,7 +147,7 @@ class ClusterOperations:
             calls: Calls other nodes.
             changes: Changes the topology.
             clock: Dates the health report.
-            coordinator: Returns the node that runs the placement controller, or None.
+            controller: Returns the node that runs the placement controller, or None.
             metadata: Returns the state of the metadata store.
             paused_blockers: Returns the paused jobs that block writes.
         """
@@ -157,7 +157,7 @@ class ClusterOperations:
         self._calls = calls
         self._changes = changes
         self._clock = clock
-        self._coordinator = coordinator
+        self._controller = controller
         self._metadata = metadata
         self._paused_blockers = paused_blockers
 
@@ -209,7 +209,7 @@ class ClusterOperations:
         losses = {} if is_site_down else domains.losses(voters, down)
         return ClusterState(
             topology=topology,
-            coordinator=self._coordinator(),
+            controller=self._controller(),
             metadata=metadata,
             metadata_leader=metadata_leader,
             nodes=nodes,

@@ -59,7 +59,7 @@ class ClusterInstruments:
         self.groups_lost_with_domain: Final = gauge(cluster_definitions.GROUPS_LOST_WITH_DOMAIN)
         self.groups_without_majority: Final = gauge(cluster_definitions.GROUPS_WITHOUT_MAJORITY)
         self.standby_lag_seconds: Final = gauge(cluster_definitions.STANDBY_LAG_SECONDS)
-        self.coordinator: Final = gauge(cluster_definitions.COORDINATOR)
+        self.controller: Final = gauge(cluster_definitions.CONTROLLER)
         self.metadata_refused: Final = gauge(cluster_definitions.METADATA_REFUSED)
         self.certificate_expires: float | None = None
         registry.register("cluster", self._collect_optional)

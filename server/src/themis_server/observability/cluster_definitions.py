@@ -217,7 +217,7 @@ STANDBY_LAG_SECONDS: Final = MetricSpec(
     "A standby node has every write that was acknowledged this long ago; +Inf while it lacks a shard, or has not "
     "reached the primary site since it started. 0 on other nodes.",
 )
-COORDINATOR: Final = MetricSpec(
+CONTROLLER: Final = MetricSpec(
     "themis_coordinator", Kind.GAUGE, "1 on the one node that runs the placement controller, otherwise 0."
 )
 METADATA_REFUSED: Final = MetricSpec(

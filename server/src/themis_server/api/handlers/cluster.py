@@ -81,7 +81,7 @@ class ClusterHandlers:
             node_id=self._node_id,
             epoch=topology.epoch,
             replicas=topology.replicas,
-            coordinator=state.coordinator,
+            coordinator=state.controller,
             nodes=_counts(health.health for health in state.nodes.values()),
             shards=_counts(state.shards.values()),
             metadata=models.MetadataStatus(

@@ -42,7 +42,7 @@ def until_settled(client: Client, options: argparse.Namespace, shard: str) -> No
 def until_replicated(client: Client, options: argparse.Namespace, count: int) -> None:
     """Wait until each shard has `count` voters, or as many as the nodes allow.
 
-    It is not enough that no change is in progress: that also holds before the coordinator has planned any.
+    It is not enough that no change is in progress: that also holds before the controller has planned any.
     """
 
     def pending() -> str:

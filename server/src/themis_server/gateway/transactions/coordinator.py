@@ -62,7 +62,7 @@ class Phase(Enum):
     ABORTED = auto()
 
 
-class Coordinator:
+class TransactionCoordinator:
     """Coordinates one attempt of a transaction. The arguments are those of `Prepare`."""
 
     def __init__(self, transaction: bytes, priority: bytes, home: int, lease_ms: int) -> None:

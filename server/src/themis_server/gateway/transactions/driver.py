@@ -14,7 +14,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
-from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply, is_unfinished
+from themis_server.gateway.transactions.coordinator import Exchange, Phase, Reply, TransactionCoordinator, is_unfinished
 from themis_server.metadata.topology.model import shard_id
 from themis_server.statemachine.commands.command import Resolve, StepResult, TransactionCommand
 
@@ -79,7 +79,7 @@ class Driver:
         except StopIteration as finished:
             return cast("T", finished.value)
 
-    async def release(self, coordinator: Coordinator, tag: WriteTag | None = None) -> None:
+    async def release(self, coordinator: TransactionCoordinator, tag: WriteTag | None = None) -> None:
         """Release a transaction's locks in the background. After an abort, wait briefly: a retry would meet them.
 
         One that was prepared in steps takes longer to apply than a read would wait, so it is applied first.
@@ -103,7 +103,7 @@ class Driver:
                 if is_unfinished(reply):  # in turns, so that every shard soon knows of the commit
                     unresolved[group] = due[group]
 
-    def start_release(self, coordinator: Coordinator) -> asyncio.Task[None] | None:
+    def start_release(self, coordinator: TransactionCoordinator) -> asyncio.Task[None] | None:
         """Start to release a transaction's locks; None if there is nothing to send."""
         commands = coordinator.release()
         return self.send_soon(commands) if commands else None

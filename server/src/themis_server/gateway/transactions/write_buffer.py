@@ -17,7 +17,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
-from themis_server.gateway.transactions.coordinator import Coordinator, Reply
+from themis_server.gateway.transactions.coordinator import Reply, TransactionCoordinator
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.items import DerivedWrite, Item, ItemFailure
 from themis_server.gateway.transactions.placeholders import Placeholders
@@ -88,7 +88,9 @@ class WriteBuffer:
         self._pinned: set[bytes] = set()
         self._origins: dict[bytes, int] = {}
         transaction = cluster.driver.new_id()
-        self.coordinator = Coordinator(transaction, priority or transaction, cluster.group_of(anchor), lease_ms)
+        self.coordinator = TransactionCoordinator(
+            transaction, priority or transaction, cluster.group_of(anchor), lease_ms
+        )
         self._tag = context.write or WriteTag.new()
         self.context = context if context.write else msgspec.structs.replace(context, write=self._tag)
         self.commands = cluster.commands

@@ -17,7 +17,7 @@ from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.controller import KEY as COORDINATOR_KEY
+from themis_server.metadata.controller import KEY as CONTROLLER_KEY
 from themis_server.metadata.controller import PlacementController
 from themis_server.metadata.membership.address_change import AddressAnnouncer
 from themis_server.metadata.membership.gossip import TopologyGossip
@@ -228,10 +228,10 @@ class MetadataService:
     async def _watch_controller(self) -> None:
         while True:
             try:
-                listing = await self._store.list(COORDINATOR_KEY, stale=True)
-                value = listing.values.get(COORDINATOR_KEY)
+                listing = await self._store.list(CONTROLLER_KEY, stale=True)
+                value = listing.values.get(CONTROLLER_KEY)
                 self.controller_id = None if value is None else value.data.decode()
-                async for event in self._store.watch(COORDINATOR_KEY, listing.revision):
+                async for event in self._store.watch(CONTROLLER_KEY, listing.revision):
                     self.controller_id = None if event.data is None else event.data.decode()
             except Compacted:
                 continue

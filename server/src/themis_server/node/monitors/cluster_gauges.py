@@ -195,7 +195,7 @@ class ClusterGauges:
             metrics.nodes.labels(name).set(sum(found == name for found in health.values()))
         metrics.shards.set(len(topology.shards_in_service))
         metrics.node_degraded.set(int(sources.degraded()))
-        metrics.coordinator.set(int(sources.is_controller()))
+        metrics.controller.set(int(sources.is_controller()))
         metrics.metadata_refused.set(int(bool(sources.metadata_rejection())))
         down = frozenset(node_id for node_id, found in health.items() if found == "down") | self._disconnected(topology)
         reachable = {node.raft_id for node in topology.nodes if node.node_id not in down}

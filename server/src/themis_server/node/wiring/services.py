@@ -246,7 +246,7 @@ def build_services(components: Components) -> Services:
         components.node_calls,
         components.topology_manager,
         clock,
-        coordinator=components.controller_id,
+        controller=components.controller_id,
         metadata=components.metadata_state,
         paused_blockers=gateway.jobs.paused_blockers,
     )

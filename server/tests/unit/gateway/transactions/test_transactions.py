@@ -15,7 +15,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
-from themis_server.gateway.transactions.coordinator import Coordinator
+from themis_server.gateway.transactions.coordinator import TransactionCoordinator
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.shard import replica
 from themis_server.shard.consistency.read_guard import Consistency, Level, ReadRequirement
@@ -66,7 +66,7 @@ async def abandoned(node, home, other, *, commit):
         return WriteSet((Write(PUT, collection.id, uuid_to_bytes(uuid(number)), b'{"tx":1}'),), 1000, 1000, 0, 0)
 
     transaction = driver.new_id()
-    coordinator = Coordinator(transaction, transaction, group_of(node, home), 1000)
+    coordinator = TransactionCoordinator(transaction, transaction, group_of(node, home), 1000)
     await driver.run(coordinator.prepare({group_of(node, other): write_set(other)}))
 
     async def finish():
@@ -246,7 +246,7 @@ async def test_an_intent_waits_while_its_home_is_unknown_and_is_aborted_once_its
         driver, group = node.gateway.transaction_service.driver, group_of(node, 1)
         writes = WriteSet((Write(PUT, collection.id, uuid_to_bytes(uuid(1)), b"{}"),), 1000, 1000, 0, 0)
         transaction = driver.new_id()
-        await driver.run(Coordinator(transaction, transaction, 99, 1000).prepare({group: writes}))
+        await driver.run(TransactionCoordinator(transaction, transaction, 99, 1000).prepare({group: writes}))
         await recover(node, 2)
         assert node.replicas.by_group[group].view.intents
         known = node.topology.current
