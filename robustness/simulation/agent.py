@@ -18,7 +18,7 @@ from themis_server.metadata.topology import assignments
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import KEY, NODES, Node, NodeReport, Topology, TopologyView
+from themis_server.metadata.topology.model import KEY, NODES, CurrentTopology, Node, NodeReport, Topology
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.membership import Members
@@ -72,7 +72,7 @@ class Agent:
             self._fence.admit(topologies.encode(node.first_topology))
         first = self._fence.seen
         assert first is not None
-        self.view = process.loop.inside(lambda: TopologyView(first))
+        self.view = process.loop.inside(lambda: CurrentTopology(first))
         self.store = process.loop.inside(
             lambda: EmbeddedStore(node.state, self._change, self._linearize, catch_up_s=2.0, has_etcd_limits=True)
         )

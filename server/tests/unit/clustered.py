@@ -18,7 +18,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.stores.protocol import Delete, Listing, Put, Value
-from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Shard, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.observability.history import HISTORY_METRICS
 from themis_server.peer.errors import PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
@@ -116,7 +116,7 @@ class Clustered:
 
     def __init__(self) -> None:
         self.clock = ManualClock()
-        self.view = TopologyView(topology_of_three())
+        self.view = CurrentTopology(topology_of_three())
         self.leaders: dict[int, tuple[int, int]] = {}
         self.broken: dict[str, Exception] = {}
         """Which nodes cannot be called, and what is raised then."""

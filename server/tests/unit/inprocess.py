@@ -250,7 +250,7 @@ class InProcess:
             for number in machines
         )
         # What is created below is the same; until then it serves to find group 0.
-        self.topology = topologies.TopologyView(self._topology or topologies.initial(self.me, SHARDS, VIRTUAL_NODES))
+        self.topology = topologies.CurrentTopology(self._topology or topologies.initial(self.me, SHARDS, VIRTUAL_NODES))
         self.views = SnapshotViews(self.replicas, self.state.snapshot, self.pending.hold, self._time)
         self.host = LocalHost(
             self.replicas,

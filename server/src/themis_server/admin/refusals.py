@@ -14,7 +14,7 @@ import msgspec
 from themis_server.clock import Clock
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.confidential import user_text
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
@@ -56,7 +56,9 @@ _decode: Final = msgspec.msgpack.Decoder(list[Refusal]).decode
 class Refusals:
     """Listens to the access events of a node. The tally lives in memory. Event loop only."""
 
-    def __init__(self, me: str, access: AccessControl, topology: TopologyView, calls: NodeCalls, clock: Clock) -> None:
+    def __init__(
+        self, me: str, access: AccessControl, topology: CurrentTopology, calls: NodeCalls, clock: Clock
+    ) -> None:
         self._me = me
         self._access = access
         self._topology = topology

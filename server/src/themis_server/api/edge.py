@@ -39,7 +39,7 @@ from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_
 from themis_server.gateway.request.access import RequestLabel, current_request
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.ids import RequestIds
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.redaction import redact_text
@@ -75,7 +75,7 @@ class Edge:
         config: Config,
         handlers: Mapping[str, Handler],
         instruments: Instruments,
-        topology: TopologyView,
+        topology: CurrentTopology,
         gate: Gate,
         meter: Meter,
         auditor: Auditor,

@@ -22,7 +22,7 @@ from themis_server.files.import_job import ImportJob, ImportResources, not_found
 from themis_server.files.upload import no_disk_space
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import ALL, NOBODY, Principal
@@ -84,7 +84,7 @@ class Imports:
     def __init__(
         self,
         local_node_id: str,
-        topology: TopologyView,
+        topology: CurrentTopology,
         calls: NodeCalls,
         resources: ImportResources,
         settings: Files,

@@ -17,13 +17,13 @@ from typing import Final
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.metadata import placer
-from themis_server.metadata.membership.nodes import NodesView
+from themis_server.metadata.membership.nodes import NodeReports
 from themis_server.metadata.placer import Observations, Settings
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.stores.protocol import MetadataStore, Put
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Topology
 from themis_server.observability.log import get_logger
 
 KEY: Final = "/coordinator"
@@ -57,9 +57,9 @@ class PlacementController:
     def __init__(
         self,
         store: MetadataStore,
-        view: TopologyView,
+        view: CurrentTopology,
         topology_manager: TopologyManager,
-        nodes: NodesView,
+        nodes: NodeReports,
         node_id: str,
         settings: Settings,
         clock: Clock,

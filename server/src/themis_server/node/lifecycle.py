@@ -37,8 +37,8 @@ from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import load_or_create
+from themis_server.metadata.topology.model import CurrentTopology, NodeReport, Topology
 from themis_server.metadata.topology.model import Node as Entry
-from themis_server.metadata.topology.model import NodeReport, Topology, TopologyView
 from themis_server.node.background.catalog_cleanup import clean_catalog
 from themis_server.node.background.clock_keeper import ClockKeeper
 from themis_server.node.background.maintenance import ShardMaintenance
@@ -292,7 +292,7 @@ class Node:
         """Create the cluster components, join the cluster if this node is new, and start following the metadata."""
         config, clock, thread = self.config, self._clock, self._replication.thread
         stores, identity, metrics = self._stores, self._stores.identity, self._instruments
-        self._view = TopologyView(
+        self._view = CurrentTopology(
             self._fence.seen or placeholder_topology(config, self._entry(), identity, embedded=self._external is None)
         )
         host = local_host(config, clock, self._view, self._replicas, stores.state, self._replication.pending, metrics)

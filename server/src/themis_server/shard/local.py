@@ -14,7 +14,7 @@ from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.indexes.secondary.lookup import lookup_keys, uuids_by_span
-from themis_server.metadata.topology.model import TopologyView, group_name
+from themis_server.metadata.topology.model import CurrentTopology, group_name
 from themis_server.shard.command_checks import check_change, check_move, checked_mutate, checked_step
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadRequirement, dependencies_of
@@ -118,7 +118,7 @@ class LocalHost:
     def __init__(
         self,
         replicas: Replicas,
-        topology: TopologyView,
+        topology: CurrentTopology,
         clock: Clock,
         snapshots: SnapshotViews,
         *,

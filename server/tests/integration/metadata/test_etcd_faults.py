@@ -30,7 +30,7 @@ from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager, load_or_create
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 
 PREFIX = "/themis/test"
 _WAIT_S = 30
@@ -321,7 +321,7 @@ async def test_a_node_keeps_its_cached_topology_after_etcd_is_restored(etcd: Etc
 
     async with opened(etcd.settings(), local) as store:
         fence = Fence(local)
-        view = TopologyView(await load_or_create(store, node(1), 2, 1, replicas=3, embedded=False, fence=fence))
+        view = CurrentTopology(await load_or_create(store, node(1), 2, 1, replicas=3, embedded=False, fence=fence))
         keeper = TopologyManager(store, view, fence, lambda: node(1))
         following = asyncio.create_task(keeper.follow())
         await asyncio.to_thread(etcd.back_up, tmp_path / "backup")

@@ -12,7 +12,7 @@ from themis_server.admin.encryption.cluster import ClusterEncryption
 from themis_server.admin.encryption.rotation import PlaintextNode
 from themis_server.clock import SystemClock
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology.model import Node, Shard, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Shard, Topology
 from themis_server.peer.errors import PeerLost, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 
@@ -36,7 +36,7 @@ def cluster(path: Path, peers: Peers) -> ClusterEncryption:
         Node(name, number, "", "", "", "up", __version__, "127.0.0.1:1")
         for number, name in enumerate(("me", "good", "down", "silent"), 1)
     ]
-    view = TopologyView(Topology(1, tuple(nodes), (Shard("shard_001", 1, ()),), (("0" * 16, "shard_001"),)))
+    view = CurrentTopology(Topology(1, tuple(nodes), (Shard("shard_001", 1, ()),), (("0" * 16, "shard_001"),)))
     local = PlaintextNode(config.Config(node=config.Node(id="me", data_dir=str(path))))
     return ClusterEncryption("me", local, view, NodeCalls(peers, SystemClock()))
 

@@ -10,7 +10,7 @@ from themis_server._generated import models
 from themis_server.admin.encryption.admission import PlaintextGuard
 from themis_server.errors import ErrorCode
 from themis_server.metadata.membership.join import JoinRequest
-from themis_server.metadata.topology.model import Node, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Topology
 
 
 def _request(name: str, *, is_plaintext: bool = True, is_allowed: bool = False) -> JoinRequest:
@@ -22,7 +22,9 @@ def _guard(node: InProcess, seed: str, **states: str) -> PlaintextGuard:
         return models.NodeEncryption(node_id=member.node_id, state=states[member.node_id])
 
     topology: Topology = replace(node.topology.current, nodes=tuple(_request(name).node for name in states))
-    return PlaintextGuard(seed, TopologyView(topology), node.store, status_of, is_encrypted=states[seed] == "encrypted")
+    return PlaintextGuard(
+        seed, CurrentTopology(topology), node.store, status_of, is_encrypted=states[seed] == "encrypted"
+    )
 
 
 @pytest.mark.parametrize("other", ["encrypted", "partial", "unreachable"])

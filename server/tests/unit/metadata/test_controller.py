@@ -13,7 +13,7 @@ from server.tests.unit.metadata.group import LaggingGroup, Member, lapse
 from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.controller import KEY, PlacementController
-from themis_server.metadata.membership.nodes import NodesView
+from themis_server.metadata.membership.nodes import NodeReports
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.stores.leases import LeaseSweeper
@@ -21,7 +21,7 @@ from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager, load_or_create
-from themis_server.metadata.topology.model import NODES, NodeReport, TopologyView
+from themis_server.metadata.topology.model import NODES, CurrentTopology, NodeReport
 from themis_server.statemachine.meta import GROUP
 
 LEASE_S = 3.0
@@ -38,8 +38,8 @@ class Candidate:
 
     def __init__(self, number: int, member: Member, group: LaggingGroup, topology: topologies.Topology) -> None:
         self.store = member.store
-        self.view = TopologyView(topology)
-        self.nodes = NodesView(member.store, group.clock, lambda: self.coordinator.wake())
+        self.view = CurrentTopology(topology)
+        self.nodes = NodeReports(member.store, group.clock, lambda: self.coordinator.wake())
         self.release = node(number).version
         self.manager = TopologyManager(
             member.store, self.view, Fence(), lambda: replace(node(number), version=self.release)
@@ -74,7 +74,7 @@ class Cluster:
 
     async def start(self, stack: AsyncExitStack) -> None:
         topology = await load_or_create(self.leader, node(1), 4, 1, replicas=3)
-        manager = TopologyManager(self.leader, TopologyView(topology), Fence(), lambda: node(1))
+        manager = TopologyManager(self.leader, CurrentTopology(topology), Fence(), lambda: node(1))
         for number in (2, 3):
             await manager.change(lambda known, number=number: transitions.admit(known, node(number)))  # type: ignore[misc]
             topology = await manager.change(lambda known, number=number: transitions.enter(known, node(number)))  # type: ignore[misc]

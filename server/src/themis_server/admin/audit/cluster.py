@@ -20,7 +20,7 @@ from themis_server.admin.audit.reading import Filter, Verdict, search, verify
 from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.audit.records import LOGS, LogName, Record
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 
@@ -74,7 +74,7 @@ _encode: Final = msgspec.msgpack.Encoder().encode
 class ClusterAudit:
     """Asks every node about its audit log. Event loop only."""
 
-    def __init__(self, me: str, recorder: Recorder, topology: TopologyView, calls: NodeCalls) -> None:
+    def __init__(self, me: str, recorder: Recorder, topology: CurrentTopology, calls: NodeCalls) -> None:
         self._me = me
         self._recorder = recorder
         self._topology = topology

@@ -14,7 +14,7 @@ from themis_server._generated import models
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.membership.join import JoinRequest
 from themis_server.metadata.stores.protocol import MetadataStore
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 
 _EXCEPTIONS: Final = "/encryption/plaintext/"
 
@@ -25,7 +25,7 @@ class PlaintextGuard:
     def __init__(
         self,
         me: str,
-        topology: TopologyView,
+        topology: CurrentTopology,
         store: MetadataStore,
         status_of: Callable[[Node], Awaitable[models.NodeEncryption]],
         *,

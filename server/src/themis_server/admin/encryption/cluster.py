@@ -17,7 +17,7 @@ from themis_server._generated import models
 from themis_server.admin.encryption.status import cluster_status
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 
@@ -42,7 +42,7 @@ class LocalEncryption(Protocol):
 class ClusterEncryption:
     """Encryption at rest on all nodes. Event loop only."""
 
-    def __init__(self, me: str, local: LocalEncryption, topology: TopologyView, calls: NodeCalls) -> None:
+    def __init__(self, me: str, local: LocalEncryption, topology: CurrentTopology, calls: NodeCalls) -> None:
         self._me = me
         self._local = local
         self._topology = topology

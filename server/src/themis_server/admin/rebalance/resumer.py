@@ -19,7 +19,7 @@ from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, Resumer
 from themis_server.metadata.rebalance import job as rebalances
 from themis_server.metadata.rebalance.job import Job as Rebalance
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 
 _STEP_S: Final = 1.0
 _CHANGES: Final = {"pause": rebalances.pause, "resume": rebalances.resume, "cancel": rebalances.cancel}
@@ -38,7 +38,7 @@ class RebalanceResumer(Resumer):
         operations: RebalanceOperations,
         records: RebalanceRecords,
         progress: ProgressReader,
-        view: TopologyView,
+        view: CurrentTopology,
         on_progress: Callable[[Progress], None],
     ) -> None:
         self._operations = operations

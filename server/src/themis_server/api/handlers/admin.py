@@ -19,7 +19,7 @@ from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.topology.model import Node, Shard, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Shard
 from themis_server.metadata.topology.transitions import node_not_found
 from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, MINUTES_MAX, Row, remap_columns, step_of
 from themis_server.observability.instruments import Instruments, OperationMetrics
@@ -54,7 +54,7 @@ class AdminHandlers:
     def __init__(
         self,
         node_id: str,
-        topology: TopologyView,
+        topology: CurrentTopology,
         catalog: Catalog,
         listing: Scanner,
         groups: Callable[[], Awaitable[Sequence[GroupStatus]]],

@@ -21,7 +21,7 @@ from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata.topology import packed_tokens
-from themis_server.metadata.topology.model import Node, Shard, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Shard, Topology
 from themis_server.observability.instruments import Instruments
 
 FEATURES = (
@@ -51,7 +51,7 @@ class SystemHandlers:
 
     def __init__(
         self,
-        topology: TopologyView,
+        topology: CurrentTopology,
         cluster_health: ClusterHealth,
         why_not_ready: Callable[[], str | None],
         instruments: Instruments,

@@ -24,7 +24,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.idempotency_keys import origin_of
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import Principal
@@ -153,7 +153,7 @@ class TransactionQueryHandlers:
             response.body = await self._with_encrypted_reads(response.body, principal, viewer)
         return response
 
-    async def _with_encrypted_reads(self, result: bytes, principal: Principal, viewer: Viewer) -> bytes:
+    async def _with_encrypted_reads(self, result: bytes, principal: Principal, viewer: CallerRights) -> bytes:
         members: dict[str, Any] = _members(result)
         effects: dict[str, Any] = _members(members["transaction"])
         effects["read_count"] = 0  # it counts hidden documents

@@ -13,7 +13,7 @@ import msgspec
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
-from themis_server.gateway.feed.view import EVERYTHING, FeedView
+from themis_server.gateway.feed.view import EVERYTHING, FeedRestrictions
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.outline import Steps
@@ -67,7 +67,7 @@ class ChangeFilter(NamedTuple):
     """The attributes that the condition names."""
     bounds: Sequence[tuple[Steps, object]] = ()
     """Those that it orders against a value."""
-    view: FeedView = EVERYTHING
+    view: FeedRestrictions = EVERYTHING
     """The reader sets it. The condition sees only what it shows."""
     with_history: bool = True
     """Whether the consumer may get replaced revisions; see `signatures`."""

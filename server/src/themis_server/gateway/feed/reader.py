@@ -37,7 +37,7 @@ from themis_server.gateway.feed.position import LogCursor, Position, invalid_pos
 from themis_server.gateway.feed.signatures import Signatures, unsigned
 from themis_server.gateway.feed.start_time import StartTimes, parse_time
 from themis_server.gateway.feed.tail import read_changes
-from themis_server.gateway.feed.view import UNENCRYPTED, EncryptedPart, FeedView, open_position
+from themis_server.gateway.feed.view import UNENCRYPTED, EncryptedPart, FeedRestrictions, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.history.labels import is_recorded
 from themis_server.gateway.history.points import RestorePoints
@@ -142,7 +142,7 @@ class FeedReader:
         tenant = self._access.tenant_of(principal, name.namespace)
         while True:
             collections = [handle.collection for handle in handles]
-            view = FeedView(handles, reads_namespace=self._access.allows(principal, "read_all", name.namespace))
+            view = FeedRestrictions(handles, reads_namespace=self._access.allows(principal, "read_all", name.namespace))
             signatures = await self._signatures(principal, name.namespace, view, position, part)
             is_trusted = signatures is None or since in (START, NOW) or signatures.is_signed(since)
             wanted = wanted._replace(view=view, with_history=is_trusted)
@@ -170,9 +170,14 @@ class FeedReader:
                     raise collection_not_found(*name) from None
 
     async def _signatures(
-        self, principal: Principal, namespace: str, view: FeedView, position: Position | None, part: EncryptedPart
+        self,
+        principal: Principal,
+        namespace: str,
+        view: FeedRestrictions,
+        position: Position | None,
+        part: EncryptedPart,
     ) -> Signatures | None:
-        """Return None if a position needs no signature: encryption proves as much, and change images are for readers."""
+        """Return None if a position needs no signature: encryption proves as much; change images are for readers."""
         if part is not UNENCRYPTED or self._access.allows(principal, "admin", namespace):
             return None
         if position is not None and position.log is not None and not view.hides_writes:
@@ -213,7 +218,7 @@ class FeedReader:
             self._finish_events(builder) if builder.collection.log_ids else self._fill(builder, wait_s, tenant)
         )
 
-    async def _encrypted(self, batch: Batch, view: FeedView) -> Batch:
+    async def _encrypted(self, batch: Batch, view: FeedRestrictions) -> Batch:
         changes = [replace(one, position=await view.encrypted(self._cipher, one.position)) for one in batch.changes]
         return batch._replace(changes=changes, position=await view.encrypted(self._cipher, batch.position))
 

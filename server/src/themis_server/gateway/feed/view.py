@@ -35,7 +35,7 @@ class EncryptedPart(NamedTuple):
     unlisted_version: int
 
 
-class FeedView:
+class FeedRestrictions:
     """The restrictions of one caller on the collections of a feed, for one read."""
 
     def __init__(self, handles: Sequence[CollectionHandle] = (), *, reads_namespace: bool = True) -> None:
@@ -149,5 +149,5 @@ def _canonical(document: bytes) -> bytes:
     return exact_json.encode(exact_json.decode(document))
 
 
-EVERYTHING: Final = FeedView()
+EVERYTHING: Final = FeedRestrictions()
 UNENCRYPTED: Final = EncryptedPart(EVERYTHING.digest, 0)

@@ -24,7 +24,7 @@ from themis_server.gateway.quotas.growth import GrowthEstimator, OwnedWrite, gro
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.quotas import quota_error
 from themis_server.metadata.ddl.indexes import NewIndex
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.statemachine.commands.command import PointRow, Write
 
 _FRESH_S: Final = 1.0
@@ -71,7 +71,7 @@ class StorageQuotas:
     """Admits writes to namespaces with a quota of stored bytes. Event loop only."""
 
     def __init__(
-        self, catalog_sync: CatalogSync, topology: TopologyView, growth: GrowthEstimator, clock: Clock
+        self, catalog_sync: CatalogSync, topology: CurrentTopology, growth: GrowthEstimator, clock: Clock
     ) -> None:
         self._growth = growth
         self._catalog_sync = catalog_sync

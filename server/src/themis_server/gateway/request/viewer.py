@@ -10,7 +10,7 @@ from themis_server.query.policies.compiled import CompiledRestriction, compile_r
 from themis_server.security.rights import Principal, Rights
 
 
-class Viewer:
+class CallerRights:
     """A caller's rights at one moment. Collections are given by namespace and name, and documents as stored."""
 
     def __init__(self, rights: Rights) -> None:
@@ -20,7 +20,7 @@ class Viewer:
 
     def __eq__(self, other: object) -> bool:
         """Whether both see the same."""
-        return isinstance(other, Viewer) and self.rights.rights_digest == other.rights.rights_digest
+        return isinstance(other, CallerRights) and self.rights.rights_digest == other.rights.rights_digest
 
     def __hash__(self) -> int:
         """Hash what it sees."""
@@ -73,8 +73,8 @@ class Viewer:
         return hidden is not None and hidden.isdisjoint([field.partition(".")[0] for field in key.fields])
 
 
-def viewer_of(access: AccessControl, principal: Principal) -> Viewer | None:
+def viewer_of(access: AccessControl, principal: Principal) -> CallerRights | None:
     """Return None for a caller without custom roles. It sees all of every namespace that it can write."""
     if not access.enforces(principal) or not (rights := access.records.rights(principal)).custom:
         return None
-    return Viewer(rights)
+    return CallerRights(rights)

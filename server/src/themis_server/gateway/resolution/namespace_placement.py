@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Literal, TypeAlias
 
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.storage.placement import slot_key
 
 PlacementMode: TypeAlias = Literal["hashed", "colocated"]
@@ -14,7 +14,7 @@ PlacementMode: TypeAlias = Literal["hashed", "colocated"]
 class NamespacePlacement:
     """Places namespaces. Event loop only."""
 
-    def __init__(self, catalog: Catalog, topology: TopologyView, default: PlacementMode) -> None:
+    def __init__(self, catalog: Catalog, topology: CurrentTopology, default: PlacementMode) -> None:
         self._ids = catalog.ids
         self._topology = topology
         self.default = default

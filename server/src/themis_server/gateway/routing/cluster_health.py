@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple, TypeAlias
 
 from themis_server.metadata.topology.assignments import group_is_settled, is_settled
-from themis_server.metadata.topology.model import NodeReport, Shard, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, NodeReport, Shard, Topology
 from themis_server.statemachine.meta import GROUP
 
 Health: TypeAlias = Literal["healthy", "degraded", "down"]
@@ -35,7 +35,7 @@ class ClusterHealth:
     def __init__(
         self,
         me: str,
-        topology: TopologyView,
+        topology: CurrentTopology,
         known_leader: Callable[[int], tuple[int, int] | None],
         reports: Callable[[], Mapping[str, NodeReport]],
         own_report: Callable[[], NodeReport | None] = lambda: None,

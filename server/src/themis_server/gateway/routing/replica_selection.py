@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from themis_server.admission.controller import JobKind, JobPacer
 from themis_server.errors import snapshot_lost
-from themis_server.metadata.topology.model import Node, NodeReport, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, NodeReport, Topology
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.peer.identity import PeerAddress
@@ -42,7 +42,7 @@ class Routing:
     def __init__(
         self,
         me: str,
-        topology: TopologyView,
+        topology: CurrentTopology,
         replicas: Replicas,
         host: LocalHost,
         calls: Calls | None,

@@ -10,7 +10,7 @@ from typing import Final
 
 from themis_server._generated.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.storage.placement import PlacementKey, PlacementText, placement_hashes, slot_key
 
 _SLOT_PREFIX: Final = uuid_from_bytes(slot_key(0))[:-4]
@@ -23,7 +23,7 @@ _MOVES_S: Final = 3.0
 class Router:
     """Routes by the current token table."""
 
-    def __init__(self, topology: TopologyView) -> None:
+    def __init__(self, topology: CurrentTopology) -> None:
         self._topology = topology
         self.routed: defaultdict[str, int] = defaultdict(int)
         """How many keys `shard_of` has routed, by shard id or slot key: the load that a rebalance can move."""

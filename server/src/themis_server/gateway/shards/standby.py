@@ -16,7 +16,7 @@ from typing import Final, Protocol
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.metadata.stores.protocol import FREES_SPACE, MetadataStore, Put
 from themis_server.metadata.topology import sites
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.observability.log import get_logger
 
 KEY: Final = "/standby/barrier"
@@ -50,7 +50,7 @@ class NoStandby:
 class StandbySites:
     """`confirm` has a standby node pass the latest barrier, within `TIMEOUT_S`, or raises. Event loop only."""
 
-    def __init__(self, view: TopologyView, store: MetadataStore, confirm: Callable[[Node], Awaitable[None]]) -> None:
+    def __init__(self, view: CurrentTopology, store: MetadataStore, confirm: Callable[[Node], Awaitable[None]]) -> None:
         self._view = view
         self._store = store
         self._confirm = confirm

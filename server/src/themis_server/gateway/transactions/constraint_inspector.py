@@ -19,7 +19,7 @@ from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.documents.write_guard import GuardedWrite, guard_of
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys.children import (
@@ -162,7 +162,7 @@ class ConstraintInspector:
             members["fields"] = index.index.index.labels
             needs.claims.append(Claim(fields, self._aliases.canonical(claim, value), held_by, members))
 
-    async def _add_references(self, key: ForeignKey, changes: Sequence[_Change], viewer: Viewer | None) -> None:
+    async def _add_references(self, key: ForeignKey, changes: Sequence[_Change], viewer: CallerRights | None) -> None:
         references: list[tuple[Requirements, Reference]] = []
         is_known = viewer is None or all([viewer.reads(key.namespace, name) for name in key.parents])
         for count, (needs, old, new) in enumerate(changes, 1):
@@ -184,7 +184,7 @@ class ConstraintInspector:
             needs.references.append(ParentReference(key.fields, reference.parent, exists, members))
 
     async def children(
-        self, removed: Sequence[bytes], written: Container[int], viewer: Viewer | None
+        self, removed: Sequence[bytes], written: Container[int], viewer: CallerRights | None
     ) -> AsyncGenerator[list[Child], None]:
         """Yield the children of documents in pages, as `WriteInspector.children` describes them."""
         try:
@@ -194,7 +194,7 @@ class ConstraintInspector:
             raise error.reported(viewer) from None
 
     async def _children(
-        self, removed: Sequence[bytes], written: Container[int], viewer: Viewer | None
+        self, removed: Sequence[bytes], written: Container[int], viewer: CallerRights | None
     ) -> AsyncIterator[list[Child]]:
         keys = self._catalog.foreign_keys
         wanted = list(filter(keys.referring_to, removed))
@@ -225,7 +225,7 @@ class ConstraintInspector:
         return await self.read(entity_keys[:half]) + await self.read(entity_keys[half:])
 
 
-def _described(link: ChildLink, parent: bytes, viewer: Viewer | None) -> Child:
+def _described(link: ChildLink, parent: bytes, viewer: CallerRights | None) -> Child:
     key = link.foreign_key
     child = Child(link.key, link.parent, key.fields, key.on_delete, link.id, link.reference.id, key.name)
     if viewer is None:

@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.documents.write_guard import GuardedWrite
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.writes.path import all_bound_to, bound_to
 from themis_server.metadata.catalog.catalog import Collection
@@ -89,7 +89,7 @@ class RowChange(msgspec.Struct, frozen=True, gc=False):
     is_renamed: bool = False
     """Whether `name` differs from the committed one."""
 
-    def is_noticed(self, viewer: Viewer | None) -> bool:
+    def is_noticed(self, viewer: CallerRights | None) -> bool:
         """Whether a caller sees a difference."""
         if (
             viewer is None

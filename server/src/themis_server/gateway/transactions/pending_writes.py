@@ -24,7 +24,7 @@ from themis_server.gateway.documents.typed_puts import TypedPut, complete_put, t
 from themis_server.gateway.documents.write_guard import guard_of, key_taken, without_fields
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.committed_children import LastWrite, ValidatedChildren
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
@@ -117,7 +117,7 @@ _Step = tuple[bytes, _WrittenCollection, TransactionItem]
 class PendingWrites:
     """The writes of one open transaction. It is unusable once a method has raised."""
 
-    def __init__(self, node: ReplayContext, prefix: int, viewer: Viewer | None, *, is_cached: bool) -> None:
+    def __init__(self, node: ReplayContext, prefix: int, viewer: CallerRights | None, *, is_cached: bool) -> None:
         """`prefix` is that of `OpenTransaction`. Index entries are worth maintaining only for several statements."""
         self.is_cached = is_cached
         self._node = node

@@ -15,7 +15,7 @@ from typing import Final
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.token_cipher import TokenCipher
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.transactions.tokens import decode_reads, not_issued
 from themis_server.query.commit.reads import StatementReads
 from themis_server.security.rights import Principal
@@ -27,11 +27,11 @@ _ENCRYPTED: Final = "~"
 class ReadTokens:
     """Event loop only."""
 
-    def __init__(self, cipher: TokenCipher, viewer_of: Callable[[Principal], Viewer | None]) -> None:
+    def __init__(self, cipher: TokenCipher, viewer_of: Callable[[Principal], CallerRights | None]) -> None:
         self._cipher = cipher
         self._viewer_of = viewer_of
 
-    async def encrypt(self, text: str, principal: Principal, viewer: Viewer) -> str:
+    async def encrypt(self, text: str, principal: Principal, viewer: CallerRights) -> str:
         """Return a `StatementReads.token` that only this user can present, and only while it sees the same."""
         content = viewer.rights.rights_digest.encode() + b" " + urlsafe_b64decode(text)
         return _ENCRYPTED + urlsafe_b64encode(await self._cipher.encrypt(content, _purpose(principal))).decode()

@@ -13,7 +13,7 @@ from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.validation import CollectionError, schema_error
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.transactions.foreign_keys.children import Reader
 from themis_server.gateway.transactions.foreign_keys.violations import ForeignKeyError
 from themis_server.gateway.transactions.items import ItemFailure
@@ -29,7 +29,7 @@ _UNEXPLAINED: Final = "it fails its rule, which may involve a field that is hidd
 class Redactor:
     """For the errors of one caller's writes."""
 
-    def __init__(self, viewer: Viewer, read: Reader, written: Container[bytes] = ()) -> None:
+    def __init__(self, viewer: CallerRights, read: Reader, written: Container[bytes] = ()) -> None:
         """`read` returns committed documents; `written` has the entity keys of the caller's uncommitted ones."""
         self._viewer = viewer
         self._read = read

@@ -32,7 +32,7 @@ from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL, former_key, origin_of, write_pool_id
 from themis_server.gateway.request.provenance import Provenance
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
@@ -202,7 +202,7 @@ class TransactionService:
         commands: CommandBuilder,
         quotas: StorageQuotas,
         clock: Clock,
-        viewer_of: Callable[[Principal], Viewer | None],
+        viewer_of: Callable[[Principal], CallerRights | None],
         catalog: Catalog,
     ) -> None:
         self._catalog = catalog

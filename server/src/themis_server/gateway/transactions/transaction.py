@@ -27,7 +27,7 @@ from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.items import Item, ItemFailure, RowChange
 from themis_server.gateway.transactions.write_buffer import (
@@ -84,7 +84,7 @@ class Environment(ClusterAccess):
 
     constraints: list[Constraint]
     """In the order in which they are enforced."""
-    viewer_of: Callable[[Principal], Viewer | None]
+    viewer_of: Callable[[Principal], CallerRights | None]
 
     def covers(self, collection: Collection) -> bool:
         """Whether a collection has constraints."""
@@ -133,7 +133,7 @@ class Transaction(WriteBuffer):
         """The collections whose hidden data it writes without changing a document."""
 
     @property
-    def viewer(self) -> Viewer | None:
+    def viewer(self) -> CallerRights | None:
         """What its caller sees; None if everything."""
         return self._environment.viewer_of(self.context.principal)
 

@@ -18,7 +18,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.peer import Handler, Identity
 
 METHOD: Final = "cluster.moved"
@@ -42,7 +42,7 @@ class AddressAnnouncer:
     def __init__(
         self,
         me: Callable[[], Node],
-        view: TopologyView,
+        view: CurrentTopology,
         seeds: Iterable[str],
         call: Callable[[Node, str, bytes], Awaitable[bytes]],
         redial: Callable[[str, str], None],

@@ -21,7 +21,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.topology import model as topologies
-from themis_server.metadata.topology.model import Node, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Topology
 from themis_server.peer import Handler, Identity
 
 METHOD: Final = "cluster.topology"
@@ -49,7 +49,7 @@ class TopologyGossip:
     def __init__(
         self,
         me: str,
-        view: TopologyView,
+        view: CurrentTopology,
         is_leader: Callable[[], bool],
         is_current: Callable[[], bool],
         absent: Callable[[Topology], Iterable[str]],

@@ -103,8 +103,8 @@ class Registration:
         self._written = None
 
 
-class NodesView:
-    """This node's view of all node reports. Event loop only.
+class NodeReports:
+    """All node reports, as this node knows them. Event loop only.
 
     While the store is unreachable the reports stay unchanged: a failure on this node must not mark others down.
 

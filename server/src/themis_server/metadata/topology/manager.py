@@ -15,7 +15,7 @@ from themis_server.metadata.stores.protocol import Compacted, MetadataStore, Put
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.fencing import Fence
-from themis_server.metadata.topology.model import KEY, Node, Topology, TopologyView
+from themis_server.metadata.topology.model import KEY, CurrentTopology, Node, Topology
 from themis_server.observability.log import get_logger
 
 _ATTEMPTS_MAX = 16
@@ -133,7 +133,7 @@ class TopologyManager:
         me: Returns this node's desired topology entry.
     """
 
-    def __init__(self, store: MetadataStore, view: TopologyView, fence: Fence, me: Callable[[], Node]) -> None:
+    def __init__(self, store: MetadataStore, view: CurrentTopology, fence: Fence, me: Callable[[], Node]) -> None:
         self._store = store
         self._view = view
         self._me = me

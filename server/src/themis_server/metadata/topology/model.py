@@ -349,7 +349,7 @@ def decode_report(data: bytes) -> NodeReport:
     return _report_decoder.decode(data)
 
 
-class TopologyView:
+class CurrentTopology:
     """This node's current topology, with a way to wait for the next one."""
 
     def __init__(self, topology: Topology) -> None:

@@ -22,7 +22,7 @@ import msgspec
 from themis_server.clock import Clock, RetentionClock
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.stores.local_cache import LocalCache
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
@@ -59,7 +59,7 @@ class ClockKeeper:
         clock: Clock,
         local: LocalCache,
         versions: Iterable[int],
-        topology: TopologyView,
+        topology: CurrentTopology,
         calls: NodeCalls,
     ) -> None:
         """`versions` are the last ones of the node's shards. They stand in for a time that it has never saved."""

@@ -11,7 +11,7 @@ from themis_server.clock import RetentionClock
 from themis_server.config import Storage
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.shard.background import changefeed, rules
 from themis_server.shard.background.catalog_sync import CatalogSync
 from themis_server.shard.background.log_retention import LogTrimmer
@@ -39,7 +39,7 @@ class ShardMaintenance:
     def __init__(
         self,
         replicas: Replicas,
-        topology: TopologyView,
+        topology: CurrentTopology,
         catalog: Catalog,
         clock: RetentionClock,
         state: Engine,

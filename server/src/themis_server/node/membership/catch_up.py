@@ -12,7 +12,7 @@ from tenacity import (
 )
 
 from themis_server.clock import Clock
-from themis_server.metadata.topology.model import Shard, Topology, TopologyView, group_name
+from themis_server.metadata.topology.model import CurrentTopology, Shard, Topology, group_name
 from themis_server.polling import poll
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta
@@ -29,7 +29,7 @@ class CatchUp:
     """Once a node has caught up it stays so: a later loss of quorum must not take all nodes out of a load balancer."""
 
     node_id: str
-    topology: TopologyView
+    topology: CurrentTopology
     clock: Clock
     views: Callable[[], Mapping[int, GroupView]]
     refresh: Callable[[], None]

@@ -18,7 +18,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.membership.join import METHOD, JoinRequest, JoinResponse, JoinService, decode_response
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.node.membership.founding import check_secret
 from themis_server.node.membership.peer_port import seeds
 from themis_server.observability.log import get_logger
@@ -46,7 +46,7 @@ class _Refusals(NamedTuple):
 def build_join_service(
     config: Config,
     manager: TopologyManager,
-    view: TopologyView,
+    view: CurrentTopology,
     store: MetadataStore,
     calls: NodeCalls,
     tokens: JoinTokens,

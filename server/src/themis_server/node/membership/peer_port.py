@@ -19,7 +19,7 @@ from themis_server.config.addresses import format_host_port
 from themis_server.errors import StartRefusedError
 from themis_server.metadata.membership.join import METHOD as JOIN
 from themis_server.metadata.topology import releases
-from themis_server.metadata.topology.model import Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Topology
 from themis_server.node.membership.founding import INIT, SEED
 from themis_server.observability.log import get_logger
 from themis_server.peer import (
@@ -325,7 +325,7 @@ def addresses_of(topology: Topology) -> dict[int, PeerAddress]:
 class AddressBook:
     """The peer addresses of the current topology, parsed once for each of its versions."""
 
-    def __init__(self, view: TopologyView) -> None:
+    def __init__(self, view: CurrentTopology) -> None:
         self._view = view
         self._topology: Topology | None = None
         self._addresses: dict[int, PeerAddress] = {}

@@ -10,7 +10,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.stores.local_cache import InMemoryCache, LocalCache
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.log import get_logger
 from themis_server.peer import Counters
 from themis_server.polling import poll
@@ -42,7 +42,7 @@ class MembershipMonitor:
     def __init__(
         self,
         node_id: str,
-        view: TopologyView,
+        view: CurrentTopology,
         topology_manager: TopologyManager,
         counters: Sequence[Counters],
         clock: Clock,

@@ -16,7 +16,7 @@ from typing import Final
 from themis_server import __version__
 from themis_server.config import Config
 from themis_server.metadata.topology import releases
-from themis_server.metadata.topology.model import NodeReport, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, NodeReport, Topology
 
 RELEASE_MIN: Final = "0.8"
 """The previous release. Its features are used without a gate."""
@@ -63,7 +63,7 @@ def may_finalize(config: Config, topology: Topology | None, reports: Iterable[No
     return config.cluster.auto_finalize and not any(report.holds_upgrade for report in reports)
 
 
-def gated(view: TopologyView, tasks: Mapping[str, _Task]) -> dict[str, _Task]:
+def gated(view: CurrentTopology, tasks: Mapping[str, _Task]) -> dict[str, _Task]:
     """Return background tasks that begin once the node need not wait."""
 
     async def run(task: _Task) -> None:

@@ -15,7 +15,7 @@ from themis_server.metadata.catalog import catalog
 from themis_server.metadata.catalog.barrier import CHANGED
 from themis_server.metadata.stores.local_cache import CachingStore, LocalCache
 from themis_server.metadata.stores.protocol import MetadataStore
-from themis_server.metadata.topology.model import KEY, Topology, TopologyView
+from themis_server.metadata.topology.model import KEY, CurrentTopology, Topology
 from themis_server.node.metadata.rollback_guard import RollbackGuard
 from themis_server.observability.log import get_logger
 from themis_server.statemachine import meta
@@ -64,7 +64,7 @@ class EtcdFactory:
 class EtcdService:
     """What a running node needs around etcd: the catalog's copy on disk, rollback detection, and cleanup."""
 
-    def __init__(self, me: str, store: EtcdStore, local: LocalCache, view: TopologyView, calls: NodeCalls) -> None:
+    def __init__(self, me: str, store: EtcdStore, local: LocalCache, view: CurrentTopology, calls: NodeCalls) -> None:
         self._store = store
         self._guard = RollbackGuard(me, store, view, calls)
         self.catalog_store = CachingStore(store, local, catalog.ROOT, self._guard.admit)

@@ -19,7 +19,7 @@ from themis_server.metadata.catalog.barrier import CHANGED
 from themis_server.metadata.stores.high_water_mark import HighWaterMark
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.metadata.topology.fencing import OLDER
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.log import get_logger
 
 if TYPE_CHECKING:
@@ -31,7 +31,7 @@ _log = get_logger(__name__)
 class RollbackGuard:
     """Sets the store's `rejection`. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, me: str, store: EtcdStore, view: TopologyView, calls: NodeCalls) -> None:
+    def __init__(self, me: str, store: EtcdStore, view: CurrentTopology, calls: NodeCalls) -> None:
         self._me = me
         self._store = store
         self._view = view

@@ -21,7 +21,7 @@ from themis_server.metadata.controller import KEY as CONTROLLER_KEY
 from themis_server.metadata.controller import PlacementController
 from themis_server.metadata.membership.address_change import AddressAnnouncer
 from themis_server.metadata.membership.gossip import TopologyGossip
-from themis_server.metadata.membership.nodes import NodesView, Registration
+from themis_server.metadata.membership.nodes import NodeReports, Registration
 from themis_server.metadata.placer import Settings
 from themis_server.metadata.placer.leaders import Transfer
 from themis_server.metadata.stores.embedded import EmbeddedStore
@@ -29,7 +29,7 @@ from themis_server.metadata.stores.leases import LeaseSweeper
 from themis_server.metadata.stores.protocol import Compacted, MetadataStore
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import Node, NodeReport, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, NodeReport, Topology
 from themis_server.node.membership.catch_up import CatchUp
 from themis_server.node.membership.removed_processes import mark_removed
 from themis_server.node.membership.upgrade_gate import may_finalize
@@ -81,7 +81,7 @@ class MetadataService:
         clock: Clock,
         store: MetadataStore,
         catalog: Catalog,
-        view: TopologyView,
+        view: CurrentTopology,
         fence: Fence,
         callbacks: NodeCallbacks,
     ) -> None:
@@ -98,7 +98,7 @@ class MetadataService:
         self.controller_id: str | None = None
         """The node known to run the placement controller."""
         self.topology_manager = TopologyManager(store, view, fence, callbacks.me)
-        self.nodes = NodesView(store, clock, self._changed)
+        self.nodes = NodeReports(store, clock, self._changed)
         self._registration = Registration(store, callbacks.report, lease_s, clock)
         self._controller = PlacementController(
             store,

@@ -8,7 +8,7 @@ from themis_server import __version__
 from themis_server.admin.node_status import MetadataSeen, StatusService
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.metadata.topology.model import NodeReport, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, NodeReport
 from themis_server.node.metadata.external_store import EtcdService
 from themis_server.node.monitors.health import HealthMonitor
 from themis_server.node.replicas.group_stats import GroupStatsCollector
@@ -30,7 +30,7 @@ class NodeReporter:
     group_stats: GroupStatsCollector
     repair: RepairComponents
 
-    def status_service(self, topology: TopologyView, clock: Clock, etcd: EtcdService | None) -> StatusService:
+    def status_service(self, topology: CurrentTopology, clock: Clock, etcd: EtcdService | None) -> StatusService:
         """Build what answers the status requests of operators, which ask for more than the report has."""
         return StatusService(
             self.stores.identity.node_id,

@@ -8,7 +8,7 @@ from typing import Final
 from prometheus_client import Gauge
 
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.metrics import retain
 from themis_server.shard.replicas import Replicas
 
@@ -18,7 +18,7 @@ _EVERY_S: Final = 60.0
 class ShardSizes:
     """Updates `themis_shard_bytes`. It reads local statistics only, so quiesced groups stay so. Event loop only."""
 
-    def __init__(self, replicas: Replicas, topology: TopologyView, catalog: Catalog, gauge: Gauge) -> None:
+    def __init__(self, replicas: Replicas, topology: CurrentTopology, catalog: Catalog, gauge: Gauge) -> None:
         self._replicas = replicas
         self._topology = topology
         self._catalog = catalog

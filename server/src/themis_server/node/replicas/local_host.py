@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from themis_server.clock import Clock
 from themis_server.config import Config
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.node.replicas.request_limits import command_bytes_max
 from themis_server.observability.instruments import Instruments
 from themis_server.shard.local import LocalHost
@@ -17,7 +17,7 @@ from themis_server.storage.engine import Engine
 def local_host(
     config: Config,
     clock: Clock,
-    topology: TopologyView,
+    topology: CurrentTopology,
     replicas: Replicas,
     state: Engine,
     pending: PendingRequests,

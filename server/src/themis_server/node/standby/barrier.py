@@ -18,7 +18,7 @@ from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import sites
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.peer import Identity
 from themis_server.shard.replica import Replica
 from themis_server.storage.errors import DiskFull
@@ -34,7 +34,7 @@ class BarrierFollower:
     def __init__(
         self,
         node_id: str,
-        view: TopologyView,
+        view: CurrentTopology,
         store: MetadataStore,
         replicas: Callable[[], Mapping[int, Replica]],
         local: LocalCache,

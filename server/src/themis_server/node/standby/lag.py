@@ -15,7 +15,7 @@ from themis_server.admin.node_status import StandbyLag
 from themis_server.clock import Clock
 from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.metadata.topology import sites
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta
@@ -31,7 +31,7 @@ class StandbyLagMeter:
     """Does nothing on other nodes. Event loop only."""
 
     node_id: str
-    topology: TopologyView
+    topology: CurrentTopology
     clock: Clock
     views: Callable[[], Mapping[int, GroupView]]
     refresh: Callable[[], None]

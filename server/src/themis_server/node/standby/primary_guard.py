@@ -16,7 +16,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology import sites
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.observability.log import get_logger
 from themis_server.peer import Identity
 
@@ -44,7 +44,7 @@ class PrimaryGuard:
     def __init__(
         self,
         node_id: str,
-        view: TopologyView,
+        view: CurrentTopology,
         calls: NodeCalls,
         clock: Clock,
         linearize: Callable[[], Awaitable[None]],

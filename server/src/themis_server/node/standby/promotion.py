@@ -24,7 +24,7 @@ from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.recovery.quorum_loss import RecoveryRefused
 from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.metadata.topology import sites
-from themis_server.metadata.topology.model import Node, TopologyView, group_name
+from themis_server.metadata.topology.model import CurrentTopology, Node, group_name
 from themis_server.node.standby import primary_guard, promotion_report
 from themis_server.node.standby.barrier import BarrierFollower
 from themis_server.node.standby.lag import StandbyLagMeter
@@ -60,7 +60,7 @@ class Promoter:
 
     node_id: str
     files: PromotionFiles
-    view: TopologyView
+    view: CurrentTopology
     catalog: Catalog
     local: LocalCache
     calls: NodeCalls

@@ -22,7 +22,7 @@ from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.monitors import Monitors
 from themis_server.replication.views import GroupStatus
@@ -43,7 +43,7 @@ class Components:
     clock: Clock
     retention_clock: RetentionClock
     """For whatever deletes by age."""
-    topology: TopologyView
+    topology: CurrentTopology
     shards: Shards
     catalog: Catalog
     catalog_sync: CatalogSync

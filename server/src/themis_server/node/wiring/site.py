@@ -12,7 +12,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards.standby import StandbySites
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.stores.protocol import MetadataStore
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.node.replicas.replication import ReplicationService
 from themis_server.node.standby import barrier, primary_guard
 from themis_server.node.standby.barrier import BarrierFollower
@@ -32,7 +32,7 @@ class SiteComponents:
         self,
         stores: Stores,
         replication: ReplicationService,
-        view: TopologyView,
+        view: CurrentTopology,
         catalog: Catalog,
         metadata: MetadataGroup,
         store: MetadataStore,

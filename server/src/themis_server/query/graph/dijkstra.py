@@ -14,7 +14,7 @@ from typing import Final
 from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.paths import NOTHING, Path, join_paths, trace_back
 from themis_server.query.graph.traversal import negative_weight
-from themis_server.query.graph.view import GraphView
+from themis_server.query.graph.view import GraphUnion
 
 _EDGES_PER_SLICE: Final = 256
 """Within one vertex, a side pauses after this many edges."""
@@ -34,7 +34,7 @@ class _Side:
 
 
 def weighted_shortest_path(
-    graph: GraphView,
+    graph: GraphUnion,
     start: str,
     end: str,
     vertices: AbstractSet[object] = NOTHING,

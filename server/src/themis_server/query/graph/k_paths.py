@@ -8,13 +8,13 @@ from itertools import count
 from typing import Final
 
 from themis_server.query.graph.paths import Path, PathFinder, Trail, unweighted_path
-from themis_server.query.graph.view import GraphView
+from themis_server.query.graph.view import GraphUnion
 
 _HUB_DEGREE: Final = 100_000
 """The distance precomputation stops at a vertex with this many new neighbors, to bound memory."""
 
 
-def k_shortest_paths(graph: GraphView, start: str, end: str, find: PathFinder) -> Iterator[Path]:
+def k_shortest_paths(graph: GraphUnion, start: str, end: str, find: PathFinder) -> Iterator[Path]:
     """Yield simple paths, shortest first according to `find` (Yen 1971, Lawler 1972).
 
     Each further path deviates from an earlier one at some vertex; the best deviations wait in a heap.
@@ -40,7 +40,7 @@ def k_shortest_paths(graph: GraphView, start: str, end: str, find: PathFinder) -
                 heappush(candidates, (other.weight, next(numbers), other, at))
 
 
-def paths_of_length(graph: GraphView, start: str, end: str, low: int, high: int) -> Iterator[Path]:
+def paths_of_length(graph: GraphUnion, start: str, end: str, low: int, high: int) -> Iterator[Path]:
     """Yield every simple path of `low` to `high` edges."""
     left, lower_bound = _distances_to(graph, end, high - 1)
 
@@ -61,7 +61,7 @@ def paths_of_length(graph: GraphView, start: str, end: str, low: int, high: int)
             yield unweighted_path(trail)
 
 
-def _distances_to(graph: GraphView, end: str, limit: int) -> tuple[dict[str, int], int]:
+def _distances_to(graph: GraphUnion, end: str, limit: int) -> tuple[dict[str, int], int]:
     """Return the distances to `end` up to `limit`, and a lower bound for all other vertices."""
     distances, frontier = {end: 0}, [end]
     for distance in range(1, limit + 1):

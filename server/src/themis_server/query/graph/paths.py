@@ -7,7 +7,7 @@ from collections.abc import Set as AbstractSet
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from themis_server.query.graph.adjacency import Hop
-from themis_server.query.graph.view import GraphView
+from themis_server.query.graph.view import GraphUnion
 
 Predecessors: TypeAlias = Mapping[str, Hop | None]
 """The step back from each reached vertex; None for the origin."""
@@ -50,7 +50,7 @@ class PathFinder(Protocol):
 
     def __call__(
         self,
-        graph: GraphView,
+        graph: GraphUnion,
         start: str,
         end: str,
         vertices: AbstractSet[object] = NOTHING,

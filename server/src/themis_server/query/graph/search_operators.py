@@ -24,7 +24,7 @@ from themis_server.query.graph.paths import Path, Trail
 from themis_server.query.graph.shortest import PathTests, all_shortest_paths, shortest_path
 from themis_server.query.graph.targets import Targets
 from themis_server.query.graph.traversal import Traverser, growing_batches
-from themis_server.query.graph.view import DirectedSource, GraphView, Passing
+from themis_server.query.graph.view import DirectedSource, GraphUnion, Passing
 from themis_server.query.graph.visits import Visits
 from themis_server.query.planner.graph_options import EdgeSource
 from themis_server.query.planner.steps import GraphSearch, PathSearch, Traversal
@@ -134,7 +134,7 @@ class GraphOperator:
         self._step = step
         self._by_index = by_index
         self._sources = [self._source(step, along) for along in step.edge_sources]
-        self._graph = GraphView(self._sources)
+        self._graph = GraphUnion(self._sources)
         self._vertices = document_cache.vertex_cache(run, outputs.vertices)
         self._edges = document_cache.DocumentCache(self._graph.documents)
 
@@ -304,7 +304,7 @@ class TraversalOperator(GraphOperator):
                 own = {scanner.is_outbound: (scanner, bounds) for scanner, bounds in lookups if scanner.source == at}
                 if own and isinstance(edges, IndexedEdges):
                     sources[at] = DirectedSource(MatchingEdges(edges, own), direction)
-            views[depth] = GraphView(sources, self._passing(test, targets)).neighbors
+            views[depth] = GraphUnion(sources, self._passing(test, targets)).neighbors
             if targets and depth and depth > 1:
                 targets_at[depth] = targets
         if not any(isinstance(edges, IndexedEdges) for edges, _ in self._sources):  # they are read in batches
@@ -412,7 +412,7 @@ class PathOperator(GraphOperator):
                 return iter(())
             if self._kind == "ALL_SHORTEST_PATHS" and not self._prefilter:  # a longer path that passes is no result
                 return all_shortest_paths(graph, start, end, PathTests(self._passing(tests), admits))
-            graph = GraphView(self._sources, self._passing(tests))
+            graph = GraphUnion(self._sources, self._passing(tests))
         if self._kind == "ALL_SHORTEST_PATHS":
             return all_shortest_paths(graph, start, end)
         if self._kind == "K_PATHS":

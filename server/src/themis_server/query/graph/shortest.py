@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 
 from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.paths import NOTHING, Path, Trail, join_paths, trace_back, unweighted_path
-from themis_server.query.graph.view import GraphView, Passing
+from themis_server.query.graph.view import GraphUnion, Passing
 
 _SLICE_BASE: Final = 500
 _SLICE_PER_VERTEX: Final = 64
@@ -44,7 +44,7 @@ class _Level(NamedTuple):
 
 
 def shortest_path(
-    graph: GraphView,
+    graph: GraphUnion,
     start: str,
     end: str,
     vertices: AbstractSet[object] = NOTHING,
@@ -59,7 +59,7 @@ def shortest_path(
     )
 
 
-def all_shortest_paths(graph: GraphView, start: str, end: str, tests: PathTests | None = None) -> Iterator[Path]:
+def all_shortest_paths(graph: GraphUnion, start: str, end: str, tests: PathTests | None = None) -> Iterator[Path]:
     """Yield all shortest paths of the graph, or those of them that pass some tests."""
     (forward, backward), meeting_points = _search_until_met(graph, start, end, NOTHING, NOTHING, every=True)
     if tests is not None:
@@ -73,7 +73,7 @@ def all_shortest_paths(graph: GraphView, start: str, end: str, tests: PathTests 
 
 
 def _search_until_met(
-    graph: GraphView, start: str, end: str, vertices: AbstractSet[object], edges: AbstractSet[object], *, every: bool
+    graph: GraphUnion, start: str, end: str, vertices: AbstractSet[object], edges: AbstractSet[object], *, every: bool
 ) -> tuple[list[_Side], list[str]]:
     """Search until the sides meet; return both and the meeting points: all with `every`, else the first."""
     sides = [_Side({start: None}, {}), _Side({end: None}, {})]

@@ -24,7 +24,7 @@ class DirectedSource(NamedTuple):
     direction: Literal["OUTBOUND", "INBOUND", "ANY"]
 
 
-class GraphView:
+class GraphUnion:
     """The union of several edge sources. Edge n of part p has the number n * len(parts) + p."""
 
     def __init__(self, parts: Sequence[DirectedSource], passing: Passing | None = None) -> None:

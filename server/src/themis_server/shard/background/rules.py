@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.topology import releases
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.commands.command import ActivateRules, SetOwnership, encode_command
@@ -18,7 +18,7 @@ from themis_server.storage.ownership import FIRST_EPOCH, Ownership
 _log = get_logger(__name__)
 
 
-async def activate(replicas: Iterable[Replica], topology: TopologyView) -> None:
+async def activate(replicas: Iterable[Replica], topology: CurrentTopology) -> None:
     """Activate the newest rules version that all nodes support, and assign hash ranges to shards that have none.
 
     Failures, such as a full disk or a leader change, are retried on the next run.
@@ -35,7 +35,7 @@ def _needs_upgrade(replica: Replica, rules: int) -> bool:
     return replica.view.rules < rules or not replica.ownership.is_assigned
 
 
-async def _activate(replica: Replica, rules: int, topology: TopologyView) -> None:
+async def _activate(replica: Replica, rules: int, topology: CurrentTopology) -> None:
     ranges = tuple(topology.table.ranges(replica.shard_id))
     since = FIRST_EPOCH if (shard := topology.current.shard(replica.shard_id)) is None else shard.ranges_since
     with suppress(ThemisServerError):

@@ -5,12 +5,12 @@ from __future__ import annotations
 from server.tests.unit.metadata.world import node
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.routing.router import Router
-from themis_server.metadata.topology.model import TopologyView, initial
+from themis_server.metadata.topology.model import CurrentTopology, initial
 from themis_server.storage.placement import PlacementKey, slot_key
 
 
 def test_a_key_counts_however_it_is_routed_and_a_tenant_does_not() -> None:
-    router = Router(TopologyView(initial(node(1), 2, 8)))
+    router = Router(CurrentTopology(initial(node(1), 2, 8)))
     hot, *others = [PlacementKey(number.to_bytes(16)) for number in range(7)]
 
     router.owner(hot)

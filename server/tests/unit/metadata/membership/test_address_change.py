@@ -9,7 +9,7 @@ from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.membership.address_change import METHOD, AddressAnnouncer
 from themis_server.metadata.topology import model as topologies
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.peer import Identity
 
 HERE = "10.0.0.9:9080"
@@ -26,7 +26,7 @@ class MovedNode:
         self.found: list[tuple[str, str]] = []
         me = replace(node(3), peer=HERE) if moved else node(3)
         self.moving = AddressAnnouncer(
-            lambda: me, TopologyView(known), seeds, self._ask, lambda who, at: self._find(who, at)
+            lambda: me, CurrentTopology(known), seeds, self._ask, lambda who, at: self._find(who, at)
         )
 
     async def _ask(self, to: Node, method: str, payload: bytes) -> bytes:

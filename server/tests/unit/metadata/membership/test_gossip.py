@@ -9,7 +9,7 @@ from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.membership.gossip import METHOD, NEWER, TopologyGossip
 from themis_server.metadata.topology import model as topologies
-from themis_server.metadata.topology.model import Node, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Topology
 from themis_server.peer import Identity
 
 CALLER = Identity("themis", "node-9", 9, "0" * 32, 7, "0.1.0")
@@ -32,7 +32,7 @@ class GossipNode:
         """The nodes that respond to its pulls."""
         self.telling = TopologyGossip(
             node(1).node_id,
-            TopologyView(topology),
+            CurrentTopology(topology),
             lambda: leads,
             lambda: led,
             lambda known: [node(number).node_id for number in absent],

@@ -15,7 +15,7 @@ from themis_server.metadata.membership.join import JoinRequest, JoinService, dec
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager, load_or_create
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.metadata.topology.releases import compatible
 from themis_server.peer import Identity
 
@@ -35,7 +35,7 @@ class Seed:
         self.store = LaggingGroup().leader.store
 
     async def start(self) -> None:
-        self.view = TopologyView(await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="id"))
+        self.view = CurrentTopology(await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="id"))
         manager = TopologyManager(self.store, self.view, Fence(), lambda: node(1))
         self.joining = JoinService(manager, "themis", "0.1.0", "embedded", self._check, self._check_encryption)
 

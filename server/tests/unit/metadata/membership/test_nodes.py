@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from server.tests.unit.metadata.group import LaggingGroup
 from server.tests.unit.metadata.world import node
 from themis_server.metadata.membership import nodes as nodes_module
-from themis_server.metadata.membership.nodes import NodesView, Registration
+from themis_server.metadata.membership.nodes import NodeReports, Registration
 from themis_server.metadata.stores.leases import LeaseSweeper
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import transitions
@@ -37,7 +37,7 @@ class WatchedNode:
         self.store = self.group.followers[0].store
         self.registration = Registration(self.store, lambda: self.said, LEASE_S, self.clock)
         self.changes = 0
-        self.view = NodesView(self.group.leader.store, self.clock, self._changed)
+        self.view = NodeReports(self.group.leader.store, self.clock, self._changed)
         self.sweeper = LeaseSweeper(self.group.leader.store, self.clock, lambda: True)
 
     def _changed(self) -> None:

@@ -21,7 +21,7 @@ from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager, load_or_create
-from themis_server.metadata.topology.model import KEY, Node, Topology, TopologyView
+from themis_server.metadata.topology.model import KEY, CurrentTopology, Node, Topology
 from themis_server.storage.errors import DiskFull
 
 
@@ -41,7 +41,7 @@ class Cluster:
     async def start(self) -> None:
         fence = Fence(self.local)
         topology = await load_or_create(self.store, node(1), 2, 1, replicas=3, cluster="c", fence=fence)
-        self.view = TopologyView(topology)
+        self.view = CurrentTopology(topology)
         self.manager = TopologyManager(self.store, self.view, fence, lambda: node(1))
 
     async def overwrite(self, topology: Topology) -> None:
@@ -257,7 +257,7 @@ async def test_a_node_brings_its_own_entry_up_to_date_when_the_store_is_back(clu
     cluster.group.down = True
     fence = Fence(cluster.local)
     topology = await load_or_create(cluster.store, moved, 2, 1, fence=fence, timeout_s=0.1)
-    view = TopologyView(topology)
+    view = CurrentTopology(topology)
     task = asyncio.create_task(TopologyManager(cluster.store, view, fence, lambda: moved).follow())
     await asyncio.sleep(0.03)
     assert view.current.nodes[0].endpoint == node(1).endpoint
@@ -406,7 +406,7 @@ async def test_a_transient_store_error_does_not_exclude_the_node(cluster: Cluste
     moved = replace(node(1), endpoint="http://elsewhere")
     fence = Fence(cluster.local)
 
-    view = TopologyView(await load_or_create(store, moved, 2, 1, fence=fence))
+    view = CurrentTopology(await load_or_create(store, moved, 2, 1, fence=fence))
     manager = TopologyManager(store, view, fence, lambda: moved)
     await refused(manager._update_entry(), code)
 

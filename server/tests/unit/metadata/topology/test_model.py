@@ -10,7 +10,7 @@ from themis_server._generated.placement import key_hash
 from themis_server.errors import ErrorCode
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology.manager import load_or_create
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 
 
 async def test_a_new_cluster_has_one_node_that_holds_every_shard() -> None:
@@ -35,7 +35,7 @@ async def test_tokens_ascend_as_unsigned_numbers_of_16_digits() -> None:
 
 
 async def test_every_key_has_its_shard_by_the_published_table() -> None:
-    view = TopologyView(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
+    view = CurrentTopology(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
 
     for number in range(200):
         hashed = f"{key_hash(uuid(number)):016x}"
@@ -111,12 +111,12 @@ async def test_a_stored_topology_reads_back() -> None:
     assert msgspec.json.decode(msgspec.json.encode(topology), type=topologies.Topology) == topology
 
 
-def newer(view: TopologyView, by: int = 1) -> topologies.Topology:
+def newer(view: CurrentTopology, by: int = 1) -> topologies.Topology:
     return msgspec.structs.replace(view.current, epoch=view.epoch + by)
 
 
 async def test_a_view_takes_newer_topologies_only() -> None:
-    view = TopologyView(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
+    view = CurrentTopology(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
     old = view.current
 
     view.update(newer(view))
@@ -126,7 +126,7 @@ async def test_a_view_takes_newer_topologies_only() -> None:
 
 
 async def test_a_newer_topology_wakes_waiters() -> None:
-    view = TopologyView(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
+    view = CurrentTopology(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
     waiting = asyncio.ensure_future(view.wait_newer(2, 60))
     await asyncio.sleep(0)
 
@@ -139,7 +139,7 @@ async def test_a_newer_topology_wakes_waiters() -> None:
 
 
 async def test_a_wait_ends_with_its_time_or_the_node() -> None:
-    view = TopologyView(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
+    view = CurrentTopology(topologies.initial(ME, SHARDS, VIRTUAL_NODES))
     assert await view.wait_newer(0, 0)
     assert not await view.wait_newer(1, 0)
     assert not await view.wait_newer(1, 0.001)

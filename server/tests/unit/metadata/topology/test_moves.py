@@ -8,7 +8,7 @@ from themis_server._generated.placement import HASH_MAX, TokenTable
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.topology import assignments, moves, transitions
 from themis_server.metadata.topology import model as topologies
-from themis_server.metadata.topology.model import Node, Pace, ReplicaPlacement, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node, Pace, ReplicaPlacement
 from themis_server.storage.hash_ranges import HashRanges
 
 NODE = Node("a", 1, "http://a", "dc1", "r1", "up", "0.4.0")
@@ -36,14 +36,14 @@ def test_set_operations_agree_with_sets():
 
 def started(ranges=None):
     topology = moves.add_shard(topologies.initial(NODE, 2, 4), 3, "a")
-    ranges = ranges or TopologyView(topology).shard_map.ranges("shard_001")
+    ranges = ranges or CurrentTopology(topology).shard_map.ranges("shard_001")
     return moves.begin(topology, 1, 3, ranges, Pace())
 
 
 def test_a_commit_changes_the_owner_of_exactly_the_moved_hashes():
     rng, topology = random.Random(2), moves.add_shard(topologies.initial(NODE, 2, 4), 3, "a")
     for _ in range(200):
-        before = TopologyView(topology).shard_map
+        before = CurrentTopology(topology).shard_map
         source = rng.choice(list(before.groups))
         target = rng.choice([shard.group for shard in topology.shards if shard.shard_id != source])
         edges = [0, HASH_MAX, rng.getrandbits(64), *[token for token, _ in before.table.items()]]
@@ -66,14 +66,14 @@ def test_a_commit_excludes_a_cancel_and_an_abandoned_attempt():
         assert moves.commit(stopped, move_id, 1) is stopped
     committed = moves.commit(topology, move_id, 1)
     assert moves.cancel(committed, move_id) is moves.abandon_cutover(committed, move_id, 1) is committed
-    assert TopologyView(committed).shard_map.ranges_since == {2: 1, 3: committed.epoch}
+    assert CurrentTopology(committed).shard_map.ranges_since == {2: 1, 3: committed.epoch}
 
 
 @pytest.mark.parametrize(
     "change",
     [
         lambda: moves.add_shard(started(), 2, "a"),
-        lambda: moves.begin(started(), 2, 3, TopologyView(started()).shard_map.ranges("shard_002"), Pace()),
+        lambda: moves.begin(started(), 2, 3, CurrentTopology(started()).shard_map.ranges("shard_002"), Pace()),
         lambda: started(HashRanges([(0, HASH_MAX)])),
     ],
     ids=["taken number", "busy shard", "foreign range"],

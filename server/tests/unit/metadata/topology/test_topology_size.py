@@ -15,7 +15,7 @@ from server.tests.unit.metadata.world import node
 from themis_server._generated.placement import TokenTable
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import packed_tokens
-from themis_server.metadata.topology.model import ReplicaPlacement, Topology, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, ReplicaPlacement, Topology
 from themis_server.storage.hash_ranges import HashRanges
 
 pytestmark = pytest.mark.medium
@@ -63,7 +63,7 @@ def pairs_bytes(tokens: packed_tokens.Tokens) -> int:
 )
 def test_a_topology_stays_within_what_stores_take(nodes: int, shards: int, virtual_nodes: int) -> None:
     topology = made(nodes, shards, virtual_nodes)
-    encoded, view = topologies.encode(topology), TopologyView(topology)
+    encoded, view = topologies.encode(topology), CurrentTopology(topology)
     half = HashRanges(view.table.ranges("shard_001")[::2])
 
     def change() -> None:

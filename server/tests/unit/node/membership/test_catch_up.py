@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from server.tests.unit.metadata.recovery.test_quorum_loss import topology
 from themis_server.clock import SystemClock
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.node.membership import catch_up
 from themis_server.replication.views import GroupView
 
@@ -17,7 +17,7 @@ class Restarted:
 
     def __init__(self, *, embedded: bool = True) -> None:
         shards = [("n001", "n002", "n003"), ("n001", "n004", "n005"), ("n002", "n003", "n004")]
-        self.topology = TopologyView(topology(shards, embedded=embedded))
+        self.topology = CurrentTopology(topology(shards, embedded=embedded))
         self.views = {group: GroupView(group) for group in (0, 1, 2)}
         self.reached = {0, 1, 2} if embedded else {1, 2}
         self.down: set[str] = set()

@@ -12,7 +12,7 @@ from themis_server.clock import ManualClock
 from themis_server.metadata.stores.local_cache import InMemoryCache
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology.manager import TopologyManager
-from themis_server.metadata.topology.model import TopologyView
+from themis_server.metadata.topology.model import CurrentTopology
 from themis_server.node.membership.removal import MembershipMonitor
 from themis_server.peer import Counters, Identity
 from themis_server.peer.hello import FailedHandshake, HandshakeValidator, encode_hello
@@ -26,7 +26,7 @@ class SingleNode:
     def __init__(self, **options) -> None:
         self.clock = ManualClock()
         self.counters = Counters()
-        view = TopologyView(topologies.initial(node(1), 2, 1))
+        view = CurrentTopology(topologies.initial(node(1), 2, 1))
         self.belonging = MembershipMonitor(
             "a", view, cast(TopologyManager, None), [self.counters], self.clock, **options
         )

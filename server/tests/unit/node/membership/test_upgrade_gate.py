@@ -43,7 +43,7 @@ def test_the_exempt_operations_exist():
 
 
 async def test_a_task_begins_when_the_release_is_reached():
-    view, seen = topologies.TopologyView(SKIPPING), []
+    view, seen = topologies.CurrentTopology(SKIPPING), []
 
     async def work():
         seen.append(view.current.release)

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from server.tests.unit.metadata.topology.test_sites import two_sites
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.topology import sites, transitions
-from themis_server.metadata.topology.model import Node, TopologyView
+from themis_server.metadata.topology.model import CurrentTopology, Node
 from themis_server.node.standby.primary_guard import PrimaryGuard
 
 EAST, WEST = ("n001", "n002", "n003"), ("n101", "n102", "n103")
@@ -17,7 +17,7 @@ class Sites:
     """The guards of the running nodes. It is also their clock, their network and their metadata group."""
 
     def __init__(self) -> None:
-        self.view = TopologyView(two_sites(3, 3).topology)
+        self.view = CurrentTopology(two_sites(3, 3).topology)
         self.guards: dict[str, PrimaryGuard] = {}
         self.now_s = 0.0
         self.has_quorum = True

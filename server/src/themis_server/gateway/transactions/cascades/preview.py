@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from contextlib import aclosing
 from typing import Final, NamedTuple
 
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.transactions.cascades.ancestry import collection_of
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.metadata.catalog.catalog import Collection
@@ -26,7 +26,7 @@ class DeletePreview(NamedTuple):
 
 
 async def preview_delete(
-    inspector: ConstraintInspector, collection: Collection, uuids: Sequence[bytes], viewer: Viewer | None
+    inspector: ConstraintInspector, collection: Collection, uuids: Sequence[bytes], viewer: CallerRights | None
 ) -> DeletePreview:
     """Follow the foreign keys from some documents, up to `REFERENCES_MAX` times. Raises `ThemisServerError`."""
     entity_keys, visible = [collection.id.to_bytes(4) + uuid for uuid in uuids], set[bytes]()

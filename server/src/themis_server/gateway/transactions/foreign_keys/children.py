@@ -8,7 +8,7 @@ from itertools import compress, product
 from typing import Any, Final, NamedTuple
 
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
@@ -38,7 +38,7 @@ class IndexNotReady(Exception):
         super().__init__()
         self.key = key
 
-    def reported(self, viewer: Viewer | None) -> ThemisServerError:
+    def reported(self, viewer: CallerRights | None) -> ThemisServerError:
         """Return the error for the caller of a delete."""
         key = self.key if viewer is None or viewer.knows(self.key.namespace, self.key.child_name) else "a foreign key"
         return not_ready(f"the index for {key} is still being built; nothing was deleted, so retry")

@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from functools import partial
 from typing import Final
 
-from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.request.viewer import CallerRights
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
@@ -70,7 +70,7 @@ class DeferredReferences:
             if change.after is not None and change.collection.id in self.keys.by_child:
                 self._children.append(key, change.origin)
 
-    def record(self, staged: Mapping[bytes, RowChange], viewer: Viewer | None) -> None:
+    def record(self, staged: Mapping[bytes, RowChange], viewer: CallerRights | None) -> None:
         """Note the deleted parents and the changed children among staged changes."""
         for key, change in staged.items():
             if self._may_be_reached(change.collection) and self._changed_children.put(key, 0) == ABSENT:
