@@ -23,7 +23,7 @@ from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnr
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.membership import Members
 from themis_server.shard.background import changefeed, rules
-from themis_server.shard.background.size_backfill import SizeBackfill
+from themis_server.shard.background.size_measurer import SizeMeasurer
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.statemachine import meta
 from themis_server.statemachine.commands.command import Result, TransactionResult
@@ -175,7 +175,7 @@ class Agent:
 
     async def _keep_up(self) -> None:
         """Do for the shards led here what `node.background.maintenance` does, with a short change feed retention."""
-        measuring = SizeBackfill(self._process.node.state.snapshot)
+        measuring = SizeMeasurer(self._process.node.state.snapshot)
         while True:
             await rules.activate(self._process.replicas.values(), self.view)
             await measuring.run_once(self._process.replicas.values())

@@ -13,7 +13,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.access import REMOVED, ROLES_MAX, USERS, role_key, tombstone_of
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.security.rights import Principal
-from themis_server.security.role_history import RoleHistory, encode_role
+from themis_server.security.role_history import FormerPolicies, encode_role
 from themis_server.security.roles import CustomRole
 
 
@@ -48,7 +48,7 @@ class Roles:
                 raise over_limit(f"namespace {namespace!r} has too many roles", ROLES_MAX)
             check_fit(role, self._catalog.collections.get(namespace, {}))
             stored = msgspec.structs.replace(role, id=existing.get(name, role).id)
-            history = RoleHistory(now_ms := self._clock.unix_ms())
+            history = FormerPolicies(now_ms := self._clock.unix_ms())
             if name in existing:
                 history = self._access.records.role_histories[namespace, name].after_change(
                     existing[name], role, now_ms

@@ -36,7 +36,7 @@ from themis_server.api.parsers import writer_schemas
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
-from themis_server.gateway.request.access import RequestLabel, current_request
+from themis_server.gateway.request.access import RequestOrigin, current_request
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology.model import CurrentTopology
@@ -245,7 +245,9 @@ class Edge:
                 admitted = call
                 if call.principal.user_id:
                     address = request.origin.address
-                    current_request.set(RequestLabel(call.principal, operation.operation_id, path, address, request_id))
+                    current_request.set(
+                        RequestOrigin(call.principal, operation.operation_id, path, address, request_id)
+                    )
                 if self._meter.limits:
                     self._meter.charge_path(call)
                 if self._overload.is_active:

@@ -18,7 +18,7 @@ from themis_server.backup.manifest import BackupId, Lineage, Manifest
 from themis_server.backup.repository import Repository
 
 
-class History(NamedTuple):
+class BackupHistory(NamedTuple):
     """A backup that no other descends from, after all its ancestors."""
 
     backups: list[BackupId]
@@ -98,7 +98,7 @@ def in_order(backups: Iterable[BackupId], lineage: Lineage | None, head: BackupI
     return [*[backup for backup in heapq.merge(recorded, *chains.values()) if backup != head], head]
 
 
-def find_histories(repository: Repository, finished: Sequence[BackupId]) -> list[History]:
+def find_histories(repository: Repository, finished: Sequence[BackupId]) -> list[BackupHistory]:
     """Return the histories of a repository's finished backups; raises `StorageUnavailableError`."""
     chains = by_chain(finished)
     origins: dict[BackupId, Origin | None] = {}
@@ -117,7 +117,7 @@ def find_histories(repository: Repository, finished: Sequence[BackupId]) -> list
         lineage = found.lineage if isinstance(found, Manifest) else None
         whole = {last.chain for last in origins if last == head or precedes(last, found)}
         members = [backup for backup in finished if backup.chain in whole or (lineage and backup in lineage)]
-        histories.append(History(in_order(members, lineage, head), found))
+        histories.append(BackupHistory(in_order(members, lineage, head), found))
     return histories
 
 

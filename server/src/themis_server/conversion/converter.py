@@ -23,7 +23,7 @@ from themis_server.metadata.catalog.keys import collection_key, indexes_key, sch
 from themis_server.metadata.catalog.records import (
     ChangeLog,
     Conversion,
-    ConversionHistory,
+    FormerIds,
     Namespace,
     NamespaceRecord,
     unexpired,
@@ -233,11 +233,11 @@ class Converter:
         moved = record.moved_to(slot, self._clock.unix_ms(), retention_ms)
         return replace(moved, colocates_keys=True)
 
-    def _converted(self, original: Collection, conversion: Conversion) -> ConversionHistory:
-        now_ms, earlier = self._clock.unix_ms(), original.record.converted or ConversionHistory(original.id, 0, ())
+    def _converted(self, original: Collection, conversion: Conversion) -> FormerIds:
+        now_ms, earlier = self._clock.unix_ms(), original.record.converted or FormerIds(original.id, 0, ())
         former = unexpired(earlier.former, now_ms)
         expires_ms = now_ms + self._gateway.transaction_service.limits.idempotency_retention_ms
-        return ConversionHistory(earlier.first_id, conversion.min_version, (*former, (original.id, expires_ms)))
+        return FormerIds(earlier.first_id, conversion.min_version, (*former, (original.id, expires_ms)))
 
     async def _discard(self, namespace: Namespace, conversion: Conversion) -> None:
         """It needs no shard, so writes can go on although one is unavailable."""

@@ -28,7 +28,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown, shutting_down
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
-from themis_server.gateway.request.access import AccessEvent, CollectionUse, RequestLabel, current_request
+from themis_server.gateway.request.access import AccessEvent, CollectionUse, RequestOrigin, current_request
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking, usage_of
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.node_calls import NodeCalls
@@ -55,7 +55,7 @@ class _Request(msgspec.Struct, frozen=True, array_like=True):
     catalog_revision: int
     """The receiver must know every collection, grant and revocation that the sender knows."""
     audited: AccessEvent | None = None
-    label: RequestLabel | None = None
+    label: RequestOrigin | None = None
 
 
 class _Result(msgspec.Struct, frozen=True, array_like=True, tag=1):

@@ -18,7 +18,7 @@ from themis_server.admission.fair_share import Tenant, has_room
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.inline.executor import InlineExecutor
-from themis_server.coordinator.inline.statements import InlineHistory, StatementCache, statement_key
+from themis_server.coordinator.inline.statements import InlineScore, StatementCache, statement_key
 from themis_server.coordinator.inline.store import InlineSources
 from themis_server.coordinator.inline.time_slice import TimeSlice
 from themis_server.coordinator.inline.vectors import InlineVectorSearch
@@ -252,7 +252,7 @@ class QueryManager:
             work = on_worker()
         return await (work if await_worker is None else await_worker(work))
 
-    async def _first_history(self, request: QueryRequest) -> InlineHistory | None:
+    async def _first_history(self, request: QueryRequest) -> InlineScore | None:
         """Decide where a new statement runs. It may never recur, so on a quiet node a worker plans it.
 
         Otherwise it is prepared here, once: each worker would plan it again, and wait for a busy core. Nor is the
@@ -290,7 +290,7 @@ class QueryManager:
         with reads.trace:
             return await self._results.look_up(request, reads.provenance)
 
-    async def _run_in_quota(self, request: QueryRequest, reads: ReadSession, history: InlineHistory) -> Rows | None:
+    async def _run_in_quota(self, request: QueryRequest, reads: ReadSession, history: InlineScore) -> Rows | None:
         quotas = self._data.gateway.request_quotas
         with quotas.query(request.principal, request.namespace) as is_limited:
             # Queries that merely wait for their batch would exhaust a quota of concurrent ones.

@@ -54,7 +54,7 @@ class _Stored(msgspec.Struct, array_like=True):
     rows: dict[int, list[Row]]
 
 
-class History:
+class MetricsHistory:
     """Ring buffers of rows, one for each resolution. Event loop only."""
 
     def __init__(self) -> None:

@@ -9,7 +9,7 @@ from typing import Final, Protocol
 import msgspec
 
 from themis_server.clock import Clock
-from themis_server.observability.history import INTERVAL_MS, History
+from themis_server.observability.history import INTERVAL_MS, MetricsHistory
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.observability.looplag import LoopLagMonitor, PeriodicTask
@@ -35,7 +35,7 @@ class Monitors:
     """The event loop lag monitor, the garbage collection monitor and the metrics history."""
 
     def __init__(self, instruments: Instruments, clock: Clock) -> None:
-        self.history = History()
+        self.history = MetricsHistory()
         self._store: HistoryStore | None = None
         self._save_lock = Lock()
         self._instruments = instruments

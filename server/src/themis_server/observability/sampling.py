@@ -7,7 +7,7 @@ from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.observability.histogram import Distribution
-from themis_server.observability.history import HISTORY_METRICS, History
+from themis_server.observability.history import HISTORY_METRICS, MetricsHistory
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import value_of
 from themis_server.observability.process import read_process
@@ -18,7 +18,7 @@ _MS: Final = 1000
 class Sampler:
     """Computes each row from the change since the previous sample. Event loop only."""
 
-    def __init__(self, instruments: Instruments, clock: Clock, history: History) -> None:
+    def __init__(self, instruments: Instruments, clock: Clock, history: MetricsHistory) -> None:
         """Take the baseline sample."""
         self._instruments = instruments
         self._clock = clock

@@ -16,7 +16,7 @@ from themis_server.schema.sql_types import Types, cast_attributes
 from themis_server.storage import exact_json
 
 
-class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
+class AttributeBackfill(msgspec.Struct, frozen=True, omit_defaults=True):
     """The top-level attributes that a backfill gives every document which lacks them. It may add other defaults."""
 
     now_ms: int
@@ -29,7 +29,7 @@ class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
     @staticmethod
     def of(
         schema: Mapping[str, Any], generated: Mapping[str, str], types: Types, required: Iterable[str], now_ms: int
-    ) -> Backfill:
+    ) -> AttributeBackfill:
         """Return that of some required attributes of a JSON Schema."""
         kinds = {name: generated[name] for name in required if name in generated}
         distinct = tuple([name for name, kind in kinds.items() if kind == UUID or sequence_of(kind)])
@@ -38,7 +38,7 @@ class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
         constants = {name: value for name, value in defaults.items() if value is not None}
         constants |= generate_attributes(kinds, dict.fromkeys(distinct), now_ms)
         constants |= cast_attributes(types, constants)
-        return Backfill(now_ms, exact_json.encode(constants).decode(), distinct)
+        return AttributeBackfill(now_ms, exact_json.encode(constants).decode(), distinct)
 
     @property
     def values(self) -> Mapping[str, Any]:

@@ -23,7 +23,7 @@ from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
 from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange, StagedSchema
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.schema_changes.validation import Tally
 from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.pages import Pair
@@ -41,7 +41,7 @@ class _RejectedError(Exception):
         self.reasons = reasons
 
 
-class Backfiller:
+class AttributeBackfiller:
     """One run, after the writers of the old schemas are fenced out. For `checkpoint` see `Validation`."""
 
     def __init__(
@@ -61,7 +61,7 @@ class Backfiller:
                 violations += await self._fill_collection(one.name, staged.backfill)
         return violations
 
-    async def _fill_collection(self, name: str, backfill: Backfill) -> list[ConstraintViolation]:
+    async def _fill_collection(self, name: str, backfill: AttributeBackfill) -> list[ConstraintViolation]:
         qualified, tally = QualifiedName(self._change.namespace, name), Tally(name)
         resolve = partial(self._gateway.resolver.resolve, BACKGROUND, qualified, Action.WRITE)
         counts, _ = await self._gateway.scanner.count(handle := await resolve())
@@ -76,7 +76,9 @@ class Backfiller:
             done += len(rows)
         return tally.violations()
 
-    async def _fill(self, handle: CollectionHandle, rows: Sequence[Pair], backfill: Backfill, tally: Tally) -> None:
+    async def _fill(
+        self, handle: CollectionHandle, rows: Sequence[Pair], backfill: AttributeBackfill, tally: Tally
+    ) -> None:
         anchor = placement_key(handle.collection.id, rows[0][0])
         try:
             await self._service.run_background(anchor, partial(self._stage, handle, rows, backfill), self._writing)
@@ -98,7 +100,7 @@ class Backfiller:
             await self._fill(handle, rest, backfill, tally)
 
     async def _stage(
-        self, handle: CollectionHandle, scanned: Sequence[Pair], backfill: Backfill, transaction: Transaction
+        self, handle: CollectionHandle, scanned: Sequence[Pair], backfill: AttributeBackfill, transaction: Transaction
     ) -> None:
         collection = handle.collection
         found = await transaction.read([collection.id.to_bytes(4) + uuid for uuid, _ in scanned])

@@ -9,7 +9,7 @@ from themis_server.metadata.catalog.records import IndexesRecord, IndexRecord
 from themis_server.metadata.catalog.schemas import SchemaRecord
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import new_supporting_index, supporting_index
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 
 
 class IndexPlan:
@@ -73,7 +73,7 @@ class IndexPlan:
         else:
             self.wanted.append(kept)
 
-    def anticipate(self, backfill: Backfill) -> None:
+    def anticipate(self, backfill: AttributeBackfill) -> None:
         """Stage the unique indexes on the attributes of a backfill anew, so that they reserve its values."""
         for index in [
             one for one in self.wanted if one.uniqueness and not one.failure and backfill.adds_any(one.index.attributes)

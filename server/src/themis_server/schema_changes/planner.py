@@ -26,7 +26,7 @@ from themis_server.metadata.catalog.schemas import ForeignKeyRecord, Schema, Sch
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import referring_to, refuse_if_needed, require_referable
 from themis_server.query.indexing.paths import equated_constants, named_paths
-from themis_server.schema.backfill import Backfill, required_attributes
+from themis_server.schema.backfill import AttributeBackfill, required_attributes
 from themis_server.schema.enums import enum_mismatch
 from themis_server.schema.outline import Place
 from themis_server.schema_changes.index_plan import IndexPlan
@@ -256,14 +256,14 @@ class Planner:
             return indexes.record_of(self._catalog, draft.staged.id).key_fields
         return key_index.fields_for(schema)
 
-    def _backfill(self, schema: SchemaRecord, old: SchemaRecord | None) -> Backfill | None:
+    def _backfill(self, schema: SchemaRecord, old: SchemaRecord | None) -> AttributeBackfill | None:
         """A schema that is set again unchanged may be violated, so then any required attribute may be missing."""
         if not schema.generated and b'"default"' not in msgspec.json.encode(schema.schema):
             return None
         present = [] if old is None or old is schema else [*required_attributes(old.schema), *old.primary_key]
         added = [name for name in (*required_attributes(schema.schema), *schema.primary_key) if name not in present]
         shape = exact_json.decode(schema.exact_schema) if schema.exact_schema else schema.schema or {}
-        return Backfill.of(shape, schema.generated, schema.sql_types, added, self._now_ms)
+        return AttributeBackfill.of(shape, schema.generated, schema.sql_types, added, self._now_ms)
 
     def _kept_key(self, draft: _Draft, key: ForeignKeyRecord) -> list[ForeignKeyRecord]:
         if key.references not in self._dropped:  # which `_require_unneeded` refuses

@@ -20,7 +20,7 @@ from themis_server.metadata.catalog.schema_changes import ConstraintViolation, S
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.retention import NOT_RETAINED, Retention
 from themis_server.schema_changes import publication
-from themis_server.schema_changes.backfill import Backfiller
+from themis_server.schema_changes.backfill import AttributeBackfiller
 from themis_server.schema_changes.builds import IndexBuilds
 from themis_server.schema_changes.concurrency import map_concurrently
 from themis_server.schema_changes.records import ChangeRecords, put_indexes
@@ -154,7 +154,7 @@ class ChangeSteps:
             if one.options is not None and one.options.change_images:
                 await self._gateway.change_logs.activate(one.id)
         if any([one.backfill for one in record.collections]):
-            refused = await Backfiller(self._gateway, change, _Checkpoints(execution).pause).run()
+            refused = await AttributeBackfiller(self._gateway, change, _Checkpoints(execution).pause).run()
             await self._gateway.standby.barrier()  # or a promotion could find the requirements without the values
             await self._end_backfill(change, refused)
             return

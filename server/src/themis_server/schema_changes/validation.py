@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.transactions.backfill_rules import BackfillRules, next_numbers
+from themis_server.gateway.transactions.backfill_rules import AttributeBackfillRules, next_numbers
 from themis_server.gateway.transactions.foreign_keys.validation import ProvenValues
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
 from themis_server.metadata.catalog.catalog import Collection
@@ -162,7 +162,7 @@ class Validation:
         """Return, by uuid, what the backfill will make of the documents that need it."""
         bytes_max, backfilled = self._gateway.writes.commands.limits.document_bytes_max, dict[bytes, bytes]()
         verdict_of = partial(judge, self._change.namespace, staged, numbers=numbering.numbers, bytes_max=bytes_max)
-        rules = None if collection is None or staged.backfill is None else BackfillRules(collection, staged)
+        rules = None if collection is None or staged.backfill is None else AttributeBackfillRules(collection, staged)
         # A backfill needs the numbers of the valid documents too.
         for uuid, stored in await doubtful(staged.schema, rows) if staged.backfill is None else rows:
             document = values.document_of(stored)

@@ -21,7 +21,7 @@ class FormerPolicy(msgspec.Struct, frozen=True, array_like=True):
     policy: Policy | None
 
 
-class RoleHistory(msgspec.Struct, frozen=True, omit_defaults=True):
+class FormerPolicies(msgspec.Struct, frozen=True, omit_defaults=True):
     """It is stored as further members of the role's record, and is no part of its definition or of a backup."""
 
     since_ms: int = 0
@@ -45,7 +45,7 @@ class RoleHistory(msgspec.Struct, frozen=True, omit_defaults=True):
                 began_ms = one.until_ms
         return found
 
-    def after_change(self, old: CustomRole, new: CustomRole, now_ms: int) -> RoleHistory:
+    def after_change(self, old: CustomRole, new: CustomRole, now_ms: int) -> FormerPolicies:
         """Return it with the policies that a new definition replaces."""
         names = [name for name in old.collections | new.collections if read_policy(old, name) != read_policy(new, name)]
         former = [*self.former, *[FormerPolicy(name, now_ms, read_policy(old, name)) for name in names]]
@@ -53,7 +53,7 @@ class RoleHistory(msgspec.Struct, frozen=True, omit_defaults=True):
         while size > _BYTES_MAX:
             forgotten = former.pop(0)
             since_ms, size = forgotten.until_ms, size - len(msgspec.json.encode(forgotten)) - 1
-        return RoleHistory(since_ms, tuple(former))
+        return FormerPolicies(since_ms, tuple(former))
 
 
 def read_policy(role: CustomRole, collection: str) -> Policy | None:
@@ -62,6 +62,6 @@ def read_policy(role: CustomRole, collection: str) -> Policy | None:
     return Policy(("read",), policy.where, hide=policy.hide) if policy and "read" in policy.allow else None
 
 
-def encode_role(role: CustomRole, history: RoleHistory) -> bytes:
+def encode_role(role: CustomRole, history: FormerPolicies) -> bytes:
     """Return the stored record, from which both can be decoded."""
     return msgspec.json.encode(msgspec.to_builtins(role) | msgspec.to_builtins(history))

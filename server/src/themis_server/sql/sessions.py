@@ -11,7 +11,7 @@ import msgspec
 from themis_server.config import Query as Settings
 from themis_server.coordinator import failures
 from themis_server.coordinator.request import QueryRequest
-from themis_server.gateway.request.access import AccessEvent, RequestLabel, current_request
+from themis_server.gateway.request.access import AccessEvent, RequestOrigin, current_request
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
 from themis_server.ids import RequestIds
 from themis_server.security.rights import Principal
@@ -130,7 +130,7 @@ class SqlSession:
         sessions, principal, namespace = self._sessions, self.principal, self.namespace
         access, quotas = sessions.services.queries.access, sessions.services.quotas
         request_id = sessions.request_ids.next()
-        current_request.set(RequestLabel(principal, OPERATION, "", self._address, request_id))
+        current_request.set(RequestOrigin(principal, OPERATION, "", self._address, request_id))
         await access.require(principal, "use", namespace)
         if quotas.limits:
             quotas.charge(principal, quotas.namespaces_of_query(principal, namespace))

@@ -230,7 +230,7 @@ def restore_points_range(shard: int) -> tuple[bytes, bytes]:
     return _GROUP.pack(b"Q", shard) + b"P", _GROUP.pack(b"Q", shard) + b"Q"
 
 
-def catalog_listings_range(shard: int) -> tuple[bytes, bytes]:
+def catalog_names_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of their listings of the catalog."""
     return _GROUP.pack(b"Q", shard) + b"L", _GROUP.pack(b"Q", shard) + b"M"
 

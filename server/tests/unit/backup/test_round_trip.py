@@ -333,14 +333,14 @@ _COVERED = {
     "write_id began_ms",
     # A backup leaves these three out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
-    "ConversionHistory": "first_id min_version former",
+    "FormerIds": "first_id min_version former",
     "ChangeLog": "id start events_until recovery",
     "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images history",
     "IndexesRecord": "next_number indexes key_fields successor",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
     "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill is_implicit "
     "is_legacy predecessor stays_legacy is_checked checks_days",
-    "Backfill": "now_ms constants distinct",  # it stays, with the documents that still lack those attributes
+    "AttributeBackfill": "now_ms constants distinct",  # it stays, with the documents that still lack those attributes
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced "

@@ -11,7 +11,7 @@ import pytest
 from themis_server.clock import ManualClock
 from themis_server.coordinator.monitoring.query_metrics import QueryMetrics
 from themis_server.coordinator.workers.admission import AdmissionQueue
-from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, SPANS, History, Row, step_of
+from themis_server.observability.history import HISTORY_METRICS, INTERVAL_MS, SPANS, MetricsHistory, Row, step_of
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.sampling import Sampler
 
@@ -27,16 +27,16 @@ def figure(rows: tuple[Row, ...], name: str) -> list[float | None]:
 
 
 @pytest.fixture
-def history() -> History:
+def history() -> MetricsHistory:
     """Eight days of a node that answers a request more in each row, and has a slow one each minute."""
-    made = History()
+    made = MetricsHistory()
     for number in range(1, 8 * 86_400_000 // INTERVAL_MS + 1):
         made.add(row(number * INTERVAL_MS, requests_per_s=float(number % 12), p99_ms=50.0 if number % 12 == 3 else 1.0))
     return made
 
 
 @pytest.mark.medium
-def test_older_rows_have_a_coarser_resolution(history: History) -> None:
+def test_older_rows_have_a_coarser_resolution(history: MetricsHistory) -> None:
     now_ms = 8 * 86_400_000
     for minutes, step_ms, count in ((15, 5000, 180), (16, 60_000, 15), (360, 60_000, 359), (10_080, 600_000, 1007)):
         rows = history.rows(minutes, now_ms)
@@ -48,12 +48,12 @@ def test_older_rows_have_a_coarser_resolution(history: History) -> None:
 
 
 @pytest.mark.medium
-def test_the_history_survives_a_restart(history: History) -> None:
-    again = History()
+def test_the_history_survives_a_restart(history: MetricsHistory) -> None:
+    again = MetricsHistory()
     again.load(history.encode())
     for minutes in (15, 360, 10_080):
         assert again.rows(minutes, 8 * 86_400_000) == history.rows(minutes, 8 * 86_400_000)
-    other = History()
+    other = MetricsHistory()
     other.load(msgspec.msgpack.encode([["p99_ms", "of_another_release"], {INTERVAL_MS: [[1, [2.5, 3.5]]]}]))
     assert other.rows(1, 2) == (row(1, p99_ms=2.5),)
     with pytest.raises(msgspec.MsgspecError):
@@ -61,7 +61,7 @@ def test_the_history_survives_a_restart(history: History) -> None:
 
 
 def test_a_row_holds_the_change_since_the_previous_one() -> None:
-    clock, history, instruments = ManualClock(unix_ms=0), History(), Instruments("test")
+    clock, history, instruments = ManualClock(unix_ms=0), MetricsHistory(), Instruments("test")
     operation = instruments.operation("getEntity")
     operation.begin()
     operation.end(200, 0.3)  # before it began
@@ -88,7 +88,7 @@ def test_there_are_not_more_rows_than_a_chart_can_show() -> None:
 
 
 def test_the_lag_of_a_minute_is_its_greatest() -> None:
-    clock, history, instruments = ManualClock(unix_ms=0), History(), Instruments("test")
+    clock, history, instruments = ManualClock(unix_ms=0), MetricsHistory(), Instruments("test")
     sampler = Sampler(instruments, clock, history)
     for lag in (3, 40, None, 0):
         instruments.cluster.reachable_lag_entries = lag
@@ -99,7 +99,7 @@ def test_the_lag_of_a_minute_is_its_greatest() -> None:
 
 
 async def test_a_row_holds_the_most_concurrent_queries_of_its_interval_without_any_scrape() -> None:
-    clock, history, instruments = ManualClock(unix_ms=0), History(), Instruments("test")
+    clock, history, instruments = ManualClock(unix_ms=0), MetricsHistory(), Instruments("test")
     admission = AdmissionQueue(running_max=4, waiting_max=0, wait_s=60)
     metrics = QueryMetrics(instruments, admission, list, lambda: 0)
     sampler = Sampler(instruments, clock, history)

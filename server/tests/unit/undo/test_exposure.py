@@ -8,7 +8,7 @@ from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import SYSTEM
-from themis_server.security.role_history import RoleHistory
+from themis_server.security.role_history import FormerPolicies
 from themis_server.security.roles import CustomRole
 
 pytestmark = pytest.mark.medium
@@ -97,7 +97,7 @@ async def test_a_collection_does_not_come_back_under_a_wider_role(then):
 
 
 def test_a_role_forgets_its_oldest_changes():
-    history, policies = RoleHistory(1), [reads(hide=f"{number:0>1000}") for number in range(100)]
+    history, policies = FormerPolicies(1), [reads(hide=f"{number:0>1000}") for number in range(100)]
     for number in range(1, 100):
         history = history.after_change(role_with(policies[number - 1]), role_with(policies[number]), 10 * number)
     found = [history.policies("users", time_ms, time_ms) for time_ms in (5, 985, 995)]

@@ -14,7 +14,7 @@ from themis_server.api.postgres import errors
 from themis_server.api.postgres.errors import FatalError
 from themis_server.config import Http
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.request.access import AccessControl, AccessEvent, RequestLabel, current_request
+from themis_server.gateway.request.access import AccessControl, AccessEvent, RequestOrigin, current_request
 from themis_server.portability import is_from_owner
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.security.tokens import TokenRefused
@@ -88,7 +88,7 @@ class Logins:
 
     async def enter(self, login: Login, namespace: str) -> None:
         """Require a namespace that the client may use. One that it may not is as absent."""
-        current_request.set(RequestLabel(login.principal, OPERATION, "", login.address, ""))
+        current_request.set(RequestOrigin(login.principal, OPERATION, "", login.address, ""))
         absent = FatalError("3D000", f'database "{namespace[:64]}" does not exist; name a namespace that you may use')
         try:
             await self._access.require(login.principal, "use", namespace)

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from typing import Final
 
 from themis_server.backup.errors import BackupError, BackupKeyError
-from themis_server.backup.history import History
+from themis_server.backup.history import BackupHistory
 from themis_server.backup.manifest import CLOCK_SKEW_MS, BackupId
 from themis_server.backup.repository import Repository
 from themis_server.cli.admin.client import AdminError
@@ -21,7 +21,7 @@ GAP_MAX_S: Final = 60
 
 def choose_backup(
     repository: Repository,
-    histories: Sequence[History],
+    histories: Sequence[BackupHistory],
     options: argparse.Namespace,
     own: Callable[[], Sequence[BackupId]],
     now_ms: int,
@@ -29,7 +29,7 @@ def choose_backup(
     """Return the last backup, or the last before --to. `own` returns the `Lineage.ends` of the target cluster."""
     histories = _unlocked(histories, now_ms) if options.history is None else [named_history(histories, options.history)]
     wanted: datetime | None = None if options.dropped else options.to  # then it bounds the time of the drop
-    candidates: dict[BackupId, History] = {}
+    candidates: dict[BackupId, BackupHistory] = {}
     for history in histories:
         if earlier := [backup for backup in history.backups if wanted is None or backup.time <= wanted]:
             candidates[earlier[-1]] = history
@@ -43,7 +43,7 @@ def choose_backup(
     return chosen
 
 
-def named_history(histories: Sequence[History], name: str) -> History:
+def named_history(histories: Sequence[BackupHistory], name: str) -> BackupHistory:
     """Return the history with a name, or the only one that has a chain or is of a cluster with that id."""
     found = [history for history in histories if history.name == name] or [
         history for history in histories if name in {history.cluster or None, *[one.chain for one in history.backups]}
@@ -59,7 +59,7 @@ def format_time(moment: datetime) -> str:
     return moment.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def _unlocked(histories: Sequence[History], now_ms: int) -> list[History]:
+def _unlocked(histories: Sequence[BackupHistory], now_ms: int) -> list[BackupHistory]:
     """Leave out the histories under other keys, which the choice of the key rules out, unless they may be newer."""
     unlocked = [history for history in histories if not isinstance(history.manifest, BackupKeyError)]
     dates = [history.head.created_ms for history in unlocked if history.head.created_ms <= now_ms + CLOCK_SKEW_MS]
@@ -69,7 +69,7 @@ def _unlocked(histories: Sequence[History], now_ms: int) -> list[History]:
 
 
 def _live_branch(
-    candidates: dict[BackupId, History], options: argparse.Namespace, own: Callable[[], Sequence[BackupId]]
+    candidates: dict[BackupId, BackupHistory], options: argparse.Namespace, own: Callable[[], Sequence[BackupId]]
 ) -> BackupId | None:
     """For a copy beside a live collection, return that collection's own past among the branches of its cluster."""
     if options.new_name is None or len({history.cluster for history in candidates.values()}) > 1:
@@ -83,7 +83,7 @@ def _live_branch(
     return live[0]
 
 
-def _ask(candidates: dict[BackupId, History]) -> BackupId:
+def _ask(candidates: dict[BackupId, BackupHistory]) -> BackupId:
     problem = f"the backups belong to {len(candidates)} histories"
     listed = "".join([_describe(backup, history) for backup, history in candidates.items()])
     answer = _prompt(f"{problem}:{listed}\nwhich history?")
@@ -93,7 +93,7 @@ def _ask(candidates: dict[BackupId, History]) -> BackupId:
     raise AdminError(f"{problem}, so nothing was restored; choose with --history NAME or --backup ID:{listed}")
 
 
-def _describe(backup: BackupId, history: History) -> str:
+def _describe(backup: BackupId, history: BackupHistory) -> str:
     manifest = history.manifest
     if isinstance(manifest, BackupError):
         return f"\n  {history.name}: backup {backup}; {manifest}"
@@ -102,7 +102,7 @@ def _describe(backup: BackupId, history: History) -> str:
     return f"\n  {history.name}: backup {backup} of cluster {manifest.cluster or '-'}; its last backup {last}"
 
 
-def _check_clocks(history: History, chosen: BackupId, wanted: datetime, now_ms: int) -> None:
+def _check_clocks(history: BackupHistory, chosen: BackupId, wanted: datetime, now_ms: int) -> None:
     for backup in history.backups[: history.backups.index(chosen)]:
         if backup.time > wanted and backup.created_ms <= now_ms:  # a date in the future is plainly the wrong one
             raise AdminError(
@@ -111,7 +111,7 @@ def _check_clocks(history: History, chosen: BackupId, wanted: datetime, now_ms: 
             )
 
 
-def _idle_until_ms(repository: Repository, history: History, chosen: BackupId) -> int:
+def _idle_until_ms(repository: Repository, history: BackupHistory, chosen: BackupId) -> int:
     """Return until when the schedule has skipped its backups after one, as far as the next one tells."""
     for later in history.backups[history.backups.index(chosen) + 1 :][:1]:
         with suppress(BackupError):  # then the whole gap counts

@@ -13,7 +13,7 @@ from themis_server.coordinator.inline.points import ReadPages
 from themis_server.coordinator.inline.prepared import PreparedStatements
 from themis_server.coordinator.inline.reader import ReadBudget
 from themis_server.coordinator.inline.scheduler import InlineScheduler
-from themis_server.coordinator.inline.statements import InlineHistory
+from themis_server.coordinator.inline.statements import InlineScore
 from themis_server.coordinator.inline.store import InlineSources, InlineStore, Prefetched, ViewOutdated
 from themis_server.coordinator.inline.time_slice import TimeSlice
 from themis_server.coordinator.request import QueryRequest
@@ -46,7 +46,7 @@ class InlineExecution(msgspec.Struct):
 
     request: QueryRequest
     reads: ReadSession
-    history: InlineHistory
+    history: InlineScore
     committer: InlineCommitter
     scheduler: InlineScheduler
     is_queued: bool

@@ -28,7 +28,7 @@ from themis_server.coordinator.inline.prepared import PreparedStatements
 from themis_server.coordinator.inline.reader import CachedCursor
 from themis_server.coordinator.inline.scatter import ProbeError, evaluate_in_rounds, select_inline
 from themis_server.coordinator.inline.scheduler import InlineScheduler
-from themis_server.coordinator.inline.statements import InlineHistory, StatementCache
+from themis_server.coordinator.inline.statements import InlineScore, StatementCache
 from themis_server.coordinator.inline.store import (
     ROUTED_LOOKUPS_MAX,
     InlineSources,
@@ -126,11 +126,11 @@ class InlineExecutor:
         if rows is not None and rows.can_run_inline and _may_run(request):
             self._statements.allow_inline(request)
 
-    def history(self, request: QueryRequest) -> InlineHistory | None:
+    def history(self, request: QueryRequest) -> InlineScore | None:
         """Return how earlier attempts have ended; None if the query must not be attempted."""
         return self._statements.history(request) if self._is_enabled and _may_run(request) else None
 
-    def admit(self, request: QueryRequest) -> InlineHistory | None:
+    def admit(self, request: QueryRequest) -> InlineScore | None:
         """Like `history`, also for a statement that no worker has run. Planning those is limited to a rate."""
         is_new = self._is_enabled and _may_run(request) and self.history(request) is None
         if is_new and self._new_statements.try_take(self._clock.monotonic_s()):
@@ -141,7 +141,7 @@ class InlineExecutor:
         self,
         request: QueryRequest,
         reads: ReadSession,
-        history: InlineHistory,
+        history: InlineScore,
         committer: InlineCommitter | None = None,
         is_queued: bool = True,
     ) -> Rows | None:

@@ -38,7 +38,7 @@ _CHEAPER: Final = 4
 
 
 @dataclass(slots=True)
-class InlineHistory:
+class InlineScore:
     """How the inline attempts of a statement have ended in one namespace, or those with one set of costly values."""
 
     execution_s: float = 0.0
@@ -105,16 +105,16 @@ class StatementCache:
         self.templates = LRUCache[Hashable, QueryRequest](_TEMPLATES_MAX)
         """Requests without text, bind parameters and session, by their unparsed options."""
         self._inlinable = LRUCache[int, bool](_HISTORIES_MAX)
-        self._histories = LRUCache[tuple[int, str], InlineHistory](_HISTORIES_MAX)
+        self._histories = LRUCache[tuple[int, str], InlineScore](_HISTORIES_MAX)
         """By namespace, so that a large tenant sends no other to a worker."""
-        self._costly = LRUCache[int, InlineHistory](_HISTORIES_MAX)
+        self._costly = LRUCache[int, InlineScore](_HISTORIES_MAX)
         """By values, so that repeating costly ones sends no others to a worker."""
 
     def allow_inline(self, request: QueryRequest) -> None:
         """Let a statement be attempted inline."""
         self._inlinable[statement_key(request)] = True
 
-    def history(self, request: QueryRequest) -> InlineHistory | None:
+    def history(self, request: QueryRequest) -> InlineScore | None:
         """Return the history that applies to a request; None if it must not be attempted inline."""
         statement = statement_key(request)
         history = self._histories.get((statement, request.namespace))
@@ -123,10 +123,10 @@ class StatementCache:
                 return None
             if min(len(request.text), sum(map(len, split_literals(request.text)[0]))) > text_max(request):
                 return None
-            self._histories[statement, request.namespace] = history = InlineHistory()
+            self._histories[statement, request.namespace] = history = InlineScore()
         return (history.has_costly_values and self._costly.get(self._values_key(request))) or history
 
-    def record_failure(self, request: QueryRequest, history: InlineHistory) -> None:
+    def record_failure(self, request: QueryRequest, history: InlineScore) -> None:
         """Record an attempt over the budget. The same values count against their statement only once."""
         history.record_failure()
         if (own := self.own_history(request, history)) is not history:
@@ -140,11 +140,11 @@ class StatementCache:
         elif history is not None and documents * _CHEAPER < history.costly_documents:
             history.resume()
 
-    def own_history(self, request: QueryRequest, history: InlineHistory) -> InlineHistory:
+    def own_history(self, request: QueryRequest, history: InlineScore) -> InlineScore:
         """Return the history of values that exceed the budget, or whose result is worth caching."""
         history.has_costly_values = True
         if (own := self._costly.get(key := self._values_key(request))) is None:
-            self._costly[key] = own = InlineHistory(needs_barrier=history.needs_barrier)
+            self._costly[key] = own = InlineScore(needs_barrier=history.needs_barrier)
         return own
 
     def _values_key(self, request: QueryRequest) -> int:

@@ -28,7 +28,7 @@ from themis_server.gateway.documents.validation import UNVALIDATED, Validation
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.statemachine.commands.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
 from themis_server.statemachine.commands.history import WriteLabel
 from themis_server.statemachine.commands.pools import KeyOrigin, Pool
@@ -72,7 +72,7 @@ class CommandBuilder:
         self.now_ms = clock.unix_ms
         self.take_numbers: TakeNumbers = no_sequences
         """Like the clock, a source of defaults. The node sets it, since sequences need the write path."""
-        self.pending_backfill: Callable[[Collection], Backfill | None] = lambda _: None
+        self.pending_backfill: Callable[[Collection], AttributeBackfill | None] = lambda _: None
         """Likewise; see `SchemaChanges.pending_backfill`."""
         self.label: Callable[[WriteTag, Iterable[int]], WriteLabel | None] = lambda _tag, _collections: None
         """Likewise; see `history.labels`."""

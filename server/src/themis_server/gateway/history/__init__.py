@@ -8,7 +8,7 @@ Invariant: a read returns every record that it was asked for, or raises. Must no
     listing    the writes, newest first
     erasure    removes a document's records
 
-    cuts, listings   what a restore point consists of
+    cuts             what a restore point consists of, with `catalog_names`
     point_recorder   stores one each second
     point_times      when they were taken, although clocks may have been wrong
     point_search     finds the last before a time or a write

@@ -56,7 +56,7 @@ class Cutter:
         return self._limit_ms == _LIMIT_MIN_MS
 
     async def cut(self, store: Store | None = None) -> RestorePoint:
-        """Return a point without label and listing. One that is not to be stored holds writes as any snapshot does.
+        """Return a point without label and names. One that is not to be stored holds writes as any snapshot does.
 
         Raises:
             ThemisServerError: `Rejected` if another attempt may succeed.

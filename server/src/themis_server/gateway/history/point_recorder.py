@@ -17,13 +17,13 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.history import point_times
+from themis_server.gateway.history.catalog_names import CatalogNames, encode_names, names_of
 from themis_server.gateway.history.cuts import Cutter, retired_groups
-from themis_server.gateway.history.listings import Listing, encode_listing, listing_of
 from themis_server.gateway.history.points import RestorePoints
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.observability.log import get_logger
-from themis_server.shard.protocol.snapshot_wire import ClockReading, EndRound, Stamp
+from themis_server.shard.protocol.snapshot_wire import ClockReading, EndRound, RoundTime
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import rules
 from themis_server.statemachine.commands.command import StorePoint, TrimPoints, encode_command
@@ -60,13 +60,13 @@ class PointRecorder:
         self._cutter = Cutter(shards)
         self._seen = -1, -1
         """The catalog's generation and the topology's epoch, as of which the following are."""
-        self._listing: Listing = {}
+        self._names: CatalogNames = {}
         self._encoded = self._outline = b""
         self._lost_ms = 0
         """When this node last noticed that a collection was gone. No point without it may be labeled earlier."""
         self._stored_outline = b""
-        self._stored_listing = 0, b"", b""
-        """The group, the key and the encoded form of the last listing that this node has stored."""
+        self._stored_names = 0, b"", b""
+        """The group, the key and the encoded form of the last catalog names that this node has stored."""
         self._stored_s = self._trim_at_s = 0.0
         self._failures = 0
 
@@ -116,12 +116,12 @@ class PointRecorder:
         is_listed = self._outline in (self._rounds.outline, self._stored_outline)
         if is_covered and is_listed and not self._rounds.is_clock_set:
             return False
-        outline, listing = self._outline, self._encoded  # from before the cut, which thus has all rows of its loads
+        outline, names = self._outline, self._encoded  # from before the cut, which thus has all rows of its loads
 
         async def store(point: RestorePoint, clocks: Sequence[ClockReading]) -> EndRound:
             now = point_times.present(clocks or [ClockReading(self._clock.unix_ms())])
             point = self._labeled(point, now)
-            await self._store(min(led, key=lambda one: one.group), point, listing)
+            await self._store(min(led, key=lambda one: one.group), point, names)
             self._stored_outline = outline
             return EndRound(outline, replace(now, label_ms=point.time_ms))
 
@@ -138,30 +138,30 @@ class PointRecorder:
         if self._seen == (catalog.generation, topology.epoch):
             return
         self._seen = catalog.generation, topology.epoch
-        if (listing := listing_of(catalog)) != self._listing or not self._encoded:
-            if any([number not in catalog.by_id for ids in self._listing.values() for number in ids.values()]):
+        if (names := names_of(catalog)) != self._names or not self._encoded:
+            if any([number not in catalog.by_id for ids in self._names.values() for number in ids.values()]):
                 self._lost_ms = self._clock.unix_ms()
-            self._listing, self._encoded = listing, encode_listing(listing)
+            self._names, self._encoded = names, encode_names(names)
         self._outline = hashlib.blake2b(
             self._encoded + repr(retired_groups(topology)).encode(), digest_size=16
         ).digest()
 
-    def _labeled(self, point: RestorePoint, now: Stamp) -> RestorePoint:
+    def _labeled(self, point: RestorePoint, now: RoundTime) -> RestorePoint:
         """Label a point with the time of its last write, within plausible bounds, to serve every later target."""
         now_ms = now.taken_ms
         written_ms = to_unix_ms(max([version for _, version in point.versions if version != VERSION_MAX], default=0))
         time_ms = min(max(written_ms, now_ms - _LABEL_AGE_MAX_MS, self._lost_ms), now_ms)
         return replace(point, time_ms=max(time_ms, now.label_ms), era=now.era)
 
-    async def _store(self, replica: Replica, point: RestorePoint, listing: bytes) -> None:
+    async def _store(self, replica: Replica, point: RestorePoint, names: bytes) -> None:
         key = label_key(point.time_ms, replica.view.version)
-        group, listing_key, known = self._stored_listing
-        is_stored = (group, known) == (replica.group, listing) and key < listing_key
-        if not (is_stored and restore_points.load_listing(replica.engine, group, listing_key)):
-            listing_key = key
-        encoded = restore_points.encode_point(replace(point, listing=listing_key.hex()))
-        await replica.propose(encode_command(StorePoint(key, encoded, listing if listing_key == key else b"")))
-        self._stored_listing = replica.group, listing_key, listing
+        group, names_key, known = self._stored_names
+        is_stored = (group, known) == (replica.group, names) and key < names_key
+        if not (is_stored and restore_points.load_catalog_names(replica.engine, group, names_key)):
+            names_key = key
+        encoded = restore_points.encode_point(replace(point, listing=names_key.hex()))
+        await replica.propose(encode_command(StorePoint(key, encoded, names if names_key == key else b"")))
+        self._stored_names = replica.group, names_key, names
 
     async def trim(self) -> None:
         """Delete the expired points of the shards led here, except the last: it serves until the next write."""
@@ -171,5 +171,5 @@ class PointRecorder:
             points = [restore_points.decode_point(stored) for _, stored in found]
             # A slow clock makes points look old. Without them, an earlier one would serve for their times.
             if len(points) > 1 and points[0].rank == max([one.rank for one in points]):
-                last_listing = bytes.fromhex(points[0].listing)
-                await replica.propose(encode_command(TrimPoints(found[1][0], last_listing + b"\0")))
+                last_names = bytes.fromhex(points[0].listing)
+                await replica.propose(encode_command(TrimPoints(found[1][0], last_names + b"\0")))

@@ -20,10 +20,10 @@ from themis_server.shard.consistency.read_guard import SnapshotRef
 from themis_server.shard.protocol.snapshot_wire import (
     ClockReading,
     PointStep,
-    ReadListing,
+    ReadCatalogNames,
     ReadPoints,
+    RoundTime,
     SnapshotResult,
-    Stamp,
 )
 from themis_server.statemachine.history.restore_points import CLOCK_STEP_MS, RestorePoint, decode_point, label_key
 
@@ -52,7 +52,7 @@ class PointSearch:
         self._clocks: dict[str, ClockReading] = {}
 
     async def run(self) -> tuple[RestorePoint, bytes] | None:
-        """Return the point with its listing.
+        """Return the point with its catalog names.
 
         Raises:
             ThemisServerError: history_unavailable if the clocks leave the point in doubt; `Rejected`.
@@ -65,7 +65,7 @@ class PointSearch:
         if found is None:
             return None
         point, group = found
-        rows = (await self._ask(ReadListing(group, bytes.fromhex(point.listing)))).rows
+        rows = (await self._ask(ReadCatalogNames(group, bytes.fromhex(point.listing)))).rows
         return (point, rows[0][1]) if rows else None
 
     async def _last_by_label(self, group: int) -> _Found | None:
@@ -75,7 +75,7 @@ class PointSearch:
                 return point, group
         return None
 
-    async def _last_by_version(self, now: Stamp) -> _Found | None:
+    async def _last_by_version(self, now: RoundTime) -> _Found | None:
         points, preceding = [], set()
         for group in self._leaders:
             async for key, point in self._points(group, b"", _PAGE):
@@ -108,7 +108,7 @@ class PointSearch:
         return result
 
 
-def _in_doubt(now: Stamp) -> ThemisServerError:
+def _in_doubt(now: RoundTime) -> ThemisServerError:
     return ThemisServerError(
         ErrorCode.HISTORY_UNAVAILABLE,
         "a node's clock has been set, so the history cannot tell which writes were made before that time; choose a "

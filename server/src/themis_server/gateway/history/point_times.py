@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple
 
-from themis_server.shard.protocol.snapshot_wire import ClockReading, Stamp
+from themis_server.shard.protocol.snapshot_wire import ClockReading, RoundTime
 from themis_server.statemachine.history.restore_points import CLOCK_STEP_MS, Era
 
 
@@ -33,20 +33,20 @@ class Dated(NamedTuple):
     latest_ms: float
 
 
-def present(readings: Sequence[ClockReading]) -> Stamp:
+def present(readings: Sequence[ClockReading]) -> RoundTime:
     """Return the stamp of this moment, with the least label that a point may get."""
     median = sorted(readings, key=lambda one: one.unix_ms)[(len(readings) - 1) // 2]
     now_ms = median.unix_ms
     witness = min(readings, key=lambda one: inf if one.last is None else one.elapsed_ms)
     if (last := witness.last) is None:
-        return Stamp(Era(now_ms, now_ms, 0), now_ms, 0)
+        return RoundTime(Era(now_ms, now_ms, 0), now_ms, 0)
     step_ms = now_ms - last.taken_ms - (median if median.last == last else witness).elapsed_ms
     if abs(step_ms) > CLOCK_STEP_MS:
-        return Stamp(Era(last.era.run, now_ms, last.era.skew_ms + step_ms), now_ms, 0)
-    return Stamp(last.era, now_ms, last.label_ms)
+        return RoundTime(Era(last.era.run, now_ms, last.era.skew_ms + step_ms), now_ms, 0)
+    return RoundTime(last.era, now_ms, last.label_ms)
 
 
-def dated(points: Sequence[Labeled], now: Stamp) -> list[Dated]:
+def dated(points: Sequence[Labeled], now: RoundTime) -> list[Dated]:
     """Return all stored points in version order, each with the bounds of its time."""
     ordered = _in_order(points)
     times = _possible_times(ordered, now)
@@ -70,7 +70,7 @@ def _in_order(points: Sequence[Labeled]) -> list[Labeled]:
     return sorted(points, key=lambda one: (one.rank, began[one.era.run], one.label_ms - one.era.skew_ms))
 
 
-def _possible_times(ordered: Sequence[Labeled], now: Stamp) -> list[list[int]]:
+def _possible_times(ordered: Sequence[Labeled], now: RoundTime) -> list[list[int]]:
     """Date each point by its own clock and by the present one; in an ended run, by its first and last instead."""
     first = {one.era.run: one.era.skew_ms for one in reversed(ordered)} | {now.era.run: now.era.skew_ms}
     last = {one.era.run: one.era.skew_ms for one in ordered} | {now.era.run: now.era.skew_ms}

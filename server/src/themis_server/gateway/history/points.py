@@ -13,9 +13,9 @@ from msgspec.structs import replace
 from themis_server.clock import Clock, RetentionClock
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.history.catalog_names import decode_names
 from themis_server.gateway.history.cuts import Cutter
 from themis_server.gateway.history.labels import is_recorded
-from themis_server.gateway.history.listings import decode_listing
 from themis_server.gateway.history.point_search import PointSearch, ask
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
@@ -153,10 +153,10 @@ class RestorePoints:
                 f"the history has no restore point before {format_time(time_ms)}: it began later, has been trimmed, "
                 "or was cut off by a recovery from quorum loss or a promotion"
             )
-        point, listing = found
+        point, names = found
         if set(self._shards.routing.topology.current.deleted_shards).difference(point.retired):
             raise _unavailable(f"a shard was removed after {format_time(point.time_ms)}, and its history with it")
-        return point, decode_listing(listing).get(namespace, {})
+        return point, decode_names(names).get(namespace, {})
 
     async def discard(self) -> None:
         """Delete all points, because some shards have lost writes that others have; raises if one is unavailable."""

@@ -235,7 +235,7 @@ async def _await_intents(replica: Replica, collections: Set[int]) -> None:
 
 
 async def _entity_bytes(replica: Replica, collections: Sequence[int]) -> int:
-    # A size can be negative until `size_backfill` has run.
+    # A size can be negative until `size_measurer` has run.
     return sum([max(stats.size_bytes, 0) for stats in await _map_paced(replica.stats, collections)])
 
 

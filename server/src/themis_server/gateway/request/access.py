@@ -63,7 +63,7 @@ class AccessEvent(NamedTuple):
     acting: Acting | None = None
 
 
-class RequestLabel(msgspec.Struct, frozen=True, array_like=True):
+class RequestOrigin(msgspec.Struct, frozen=True, array_like=True):
     """Which request some work is for. It is small, because the work may outlive the request. Sent between nodes."""
 
     principal: Principal
@@ -73,7 +73,7 @@ class RequestLabel(msgspec.Struct, frozen=True, array_like=True):
     request_id: str
 
 
-current_request: Final[ContextVar[RequestLabel | None]] = ContextVar("current_request", default=None)
+current_request: Final[ContextVar[RequestOrigin | None]] = ContextVar("current_request", default=None)
 """The last request of a user that this task, or the one that started it, has served."""
 
 

@@ -1,7 +1,7 @@
 """Makes sure, before a schema is published, that no unique index or foreign key will refuse its backfill.
 
-The unique indexes claim the values of a `Backfill` in advance, and its parents cannot be deleted. A document whose
-other defaults would change a unique value or a reference is a violation, because nothing would reserve that.
+The unique indexes claim the values of an `AttributeBackfill` in advance, and its parents cannot be deleted. A document
+whose other defaults would change a unique value or a reference is a violation, because nothing would reserve that.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _UNFORESEEN: Final = (
 )
 
 
-class BackfillRules:
+class AttributeBackfillRules:
     """Those for one collection."""
 
     def __init__(self, collection: Collection, staged: StagedSchema) -> None:

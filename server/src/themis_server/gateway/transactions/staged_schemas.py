@@ -9,7 +9,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.commands import PRESENT
 from themis_server.gateway.documents.validation import CollectionError
-from themis_server.gateway.transactions.backfill_rules import BackfillRules, key_needing, next_numbers
+from themis_server.gateway.transactions.backfill_rules import AttributeBackfillRules, key_needing, next_numbers
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.items import RowChange
 from themis_server.gateway.transactions.transaction import Transaction
@@ -67,7 +67,7 @@ class StagedSchemaConstraint:
         findings, filled = await judge(namespace, staged, row, numbers, transaction.commands.limits.document_bytes_max)
         if findings or filled is None:
             return _violation(change, findings) if findings else None
-        if findings := BackfillRules(change.collection, staged).findings(document, filled):
+        if findings := AttributeBackfillRules(change.collection, staged).findings(document, filled):
             return _violation(change, findings)
         for key in staged.keys:
             if error := await _check_default_parent(transaction, key, change, document, filled):

@@ -21,7 +21,7 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import Holder
 from themis_server.query.indexing.copies import CopyExtractor
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.storage import attributes, exact_json, values
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import UUID_CHARACTERS
@@ -73,7 +73,7 @@ class BatchReport(NamedTuple):
 
 
 def extract_claims(
-    index: Index, namespace: str, pages: Sequence[bytes], _: Workspace, *, backfill: Backfill | None = None
+    index: Index, namespace: str, pages: Sequence[bytes], _: Workspace, *, backfill: AttributeBackfill | None = None
 ) -> Extracted:
     """Return the claims of the documents in some encoded pages."""
     rows = _sorted_rows(pages)
@@ -98,7 +98,7 @@ def _plain_values(index: Index, rows: list[Pair]) -> _Values:
     return rows, columns, []
 
 
-def _derived_values(index: Index, namespace: str, rows: list[Pair], backfill: Backfill | None) -> _Values:
+def _derived_values(index: Index, namespace: str, rows: list[Pair], backfill: AttributeBackfill | None) -> _Values:
     field_values = EntryExtractor(index, namespace).field_values
     holders, claimed, gaps = list[Pair](), list[tuple[Any, ...]](), list[Gap]()
     for row in rows:

@@ -4,7 +4,7 @@
     /catalog/access/mode_changed   the Unix time in ms at which the mode of a cluster with data last changed
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
-    /catalog/access/roles/{namespace}/{name}   CustomRole, with its RoleHistory
+    /catalog/access/roles/{namespace}/{name}   CustomRole, with its FormerPolicies
     /catalog/access/removed/{name} tombstone of a removed user, or as roles/{id} of a role, which no restore brings back
     /catalog/access/sealing_key    the key of `gateway.request.token_cipher` in hex, from its first use on; in no backup
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
@@ -34,7 +34,7 @@ from themis_server.security.rights import (
     Rights,
     Scope,
 )
-from themis_server.security.role_history import RoleHistory
+from themis_server.security.role_history import FormerPolicies
 from themis_server.security.roles import ACTABLE, PREDEFINED, CustomRole
 
 Mode: TypeAlias = Literal["open", "observe", "enforced"]
@@ -108,7 +108,7 @@ _mode_decoder: Final[msgspec.json.Decoder[Mode]] = msgspec.json.Decoder(Mode)
 _user_decoder: Final = msgspec.json.Decoder(UserRecord)
 _token_decoder: Final = msgspec.json.Decoder(TokenRecord)
 _role_decoder: Final = msgspec.json.Decoder(CustomRole)
-_role_history_decoder: Final = msgspec.json.Decoder(RoleHistory)
+_role_history_decoder: Final = msgspec.json.Decoder(FormerPolicies)
 
 
 def role_key(namespace: str, name: str) -> str:
@@ -161,7 +161,7 @@ class AccessRecords:
         self.users: dict[str, UserRecord] = {}
         self.roles: dict[str, dict[str, CustomRole]] = {}
         """By namespace and name."""
-        self.role_histories: dict[tuple[str, str], RoleHistory] = {}
+        self.role_histories: dict[tuple[str, str], FormerPolicies] = {}
         self.tokens: dict[str, TokenRecord] = {}
         self._token_revisions: dict[str, int] = {}
         self.removed: set[str] = set()

@@ -11,7 +11,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.indexes.vector.admission import VectorAttribute
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.storage.placement import slot_of
 
 PERSISTENT = "persistent"
@@ -129,7 +129,7 @@ class Namespace(NamedTuple):
     revision: int
 
 
-class ConversionHistory(msgspec.Struct, frozen=True):
+class FormerIds(msgspec.Struct, frozen=True):
     """What a collection keeps of the conversions that gave it new ids."""
 
     first_id: int
@@ -218,7 +218,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """While a restore, an import or a schema change fills the collection: the name that it will get."""
     replaces: int = 0
     """While a conversion fills it: the id of the original. No name resolves to it yet."""
-    converted: ConversionHistory | None = None
+    converted: FormerIds | None = None
     change_log: ChangeLog | None = None
     cascades: tuple[CascadeRecord, ...] = ()
     is_truncated: bool = False
@@ -317,7 +317,7 @@ class IndexRecord(msgspec.Struct, frozen=True):
     """See `Index`."""
     is_staged: bool = False
     """Whether a schema change has yet to publish it. Writers maintain it, and only that change builds it."""
-    backfill: Backfill | None = None
+    backfill: AttributeBackfill | None = None
     """Until that has ended, the claims of a unique index are those of the documents as they will be."""
     is_implicit: bool = False
     """Whether nobody has declared it: it serves the primary key (see `key_index`)."""

@@ -22,7 +22,7 @@ from themis_server.metadata.catalog.keys import COLLECTIONS
 from themis_server.metadata.catalog.records import CollectionOptions, IndexRecord
 from themis_server.metadata.catalog.registry import Entry, Registry
 from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.schema.cascades import OnDelete
 
 _REMEMBERED_MAX: Final = 10_000
@@ -65,7 +65,7 @@ class StagedCollection(msgspec.Struct, frozen=True, omit_defaults=True):
     """See `IndexesRecord`."""
     search_indexes: tuple[IndexRecord, ...] = ()
     """The new ones. They are not staged, because a search would use their analyzers."""
-    backfill: Backfill | None = None
+    backfill: AttributeBackfill | None = None
     """Set while its existing documents may lack defaults of `schema`."""
     interim: SchemaRecord | None = None
     """What they satisfy meanwhile, if that is less than `schema`."""
@@ -123,7 +123,7 @@ class StagedSchema(NamedTuple):
     """A schema that the documents of a collection must satisfy before it is published."""
 
     schema: Schema
-    backfill: Backfill | None
+    backfill: AttributeBackfill | None
     """With one, a document that does not conform is judged as if it had the defaults."""
     dropped_indexes: tuple[int, ...]
     keys: Sequence[ForeignKey]
@@ -260,7 +260,7 @@ class SchemaChanges:
             return False
         return any([one.id == collection_id for one in self._collections("finishing")])
 
-    def pending_backfill(self, collection: Collection) -> Backfill | None:
+    def pending_backfill(self, collection: Collection) -> AttributeBackfill | None:
         """Return the backfill of a collection that has its new schema. A node sees that before the change's record."""
         staged = self.schemas.get(collection.id)
         if staged is None or collection.schema is None or collection.schema.encoded != staged.schema.encoded:

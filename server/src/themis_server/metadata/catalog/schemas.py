@@ -30,7 +30,7 @@ from themis_server.query.check_constraints import (
     referenced_attributes,
 )
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.schema.cascades import OnDelete
 from themis_server.schema.cost import Cost, SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
@@ -549,7 +549,9 @@ class Schema:
     def _check_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
         return [one.violation for one in self._checks if not one.holds(parsed, None)]
 
-    def transition_violations(self, before: bytes | None, after: bytes, backfill: Backfill | None) -> list[Violation]:
+    def transition_violations(
+        self, before: bytes | None, after: bytes, backfill: AttributeBackfill | None
+    ) -> list[Violation]:
         """Return the checks with OLD that a change fails. OLD has what a pending backfill would give it."""
         old, new = None if before is None else exact_json.decode_value(before), exact_json.decode_value(after)
         if old is not None and backfill is not None:

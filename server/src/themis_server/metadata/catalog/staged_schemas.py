@@ -9,7 +9,7 @@ from typing import NamedTuple
 from themis_server.metadata.catalog import schema_calls
 from themis_server.metadata.catalog.schema_changes import ConstraintKind, StagedSchema
 from themis_server.metadata.catalog.schemas import Schema
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.schema.defaults import TooLarge
 from themis_server.schema.generated import with_values
 from themis_server.storage import exact_json
@@ -50,7 +50,9 @@ async def judge(namespace: str, staged: StagedSchema, row: Row, numbers: Mapping
         return Verdict([Finding("schema", "", "", f"validating it takes more than {error}")])
 
 
-def _judge(schema: Schema, row: Row, backfill: Backfill | None, numbers: Mapping[str, int], bytes_max: int) -> Verdict:
+def _judge(
+    schema: Schema, row: Row, backfill: AttributeBackfill | None, numbers: Mapping[str, int], bytes_max: int
+) -> Verdict:
     (document, uuid, name), backfilled = row, None
     if schema.conforms(document, uuid):
         return Verdict([])

@@ -19,7 +19,7 @@ from themis_server.metadata.catalog.records import GEO, BuildFailure, CopyState,
 from themis_server.metadata.ddl import key_index
 from themis_server.metadata.stores.protocol import FREES_SPACE, Delete, Put
 from themis_server.query.indexing.legacy import carries_days
-from themis_server.schema.backfill import Backfill
+from themis_server.schema.backfill import AttributeBackfill
 from themis_server.storage.placement import (
     prefix_placed,
     slot_of,
@@ -105,7 +105,7 @@ def _definition(index: IndexRecord) -> IndexRecord:
     )
 
 
-def anticipating(index: IndexRecord, backfill: Backfill) -> IndexRecord:
+def anticipating(index: IndexRecord, backfill: AttributeBackfill) -> IndexRecord:
     """Return an unbuilt unique index that claims the values which documents have after a backfill."""
     return msgspec.structs.replace(_unbuilt(index), backfill=backfill)
 

@@ -16,7 +16,7 @@ from themis_server.shard.background import changefeed, rules
 from themis_server.shard.background.catalog_sync import CatalogSync
 from themis_server.shard.background.log_retention import LogTrimmer
 from themis_server.shard.background.point_compaction import PointCompactor
-from themis_server.shard.background.size_backfill import SizeBackfill
+from themis_server.shard.background.size_measurer import SizeMeasurer
 from themis_server.shard.background.ttl import Delete, TtlSweeper
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.commands.command import AdvanceVersion, encode_command
@@ -52,7 +52,7 @@ class ShardMaintenance:
         self._event_retention_ms = storage.change_feed_retention_s * 1000
         self._trim_at_s = 0.0
         self._arranging = CatalogSync(replicas, catalog)
-        self._measuring = SizeBackfill(state.snapshot)
+        self._measuring = SizeMeasurer(state.snapshot)
         self._expiring = TtlSweeper(replicas, catalog, delete_expired)
         self._log_trimmer = LogTrimmer(replicas, catalog)
         self._packing = PointCompactor(replicas, catalog, state.snapshot)
@@ -91,7 +91,7 @@ class ShardMaintenance:
                         await replica.propose(encode_command(AdvanceVersion(0)))
 
     async def _measure(self) -> None:
-        """Backfill the byte counts of collections created before an upgrade."""
+        """Measure the byte counts of collections created before an upgrade."""
         while True:
             await self._measuring.run_once(self._replicas.by_group.values())
             await asyncio.sleep(_MEASURE_EVERY_S)

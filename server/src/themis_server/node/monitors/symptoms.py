@@ -10,11 +10,16 @@ from themis_server.admin.health.symptoms import audit_findings, backup_finding, 
 from themis_server.admin.node_status import StatusService
 from themis_server.backup.schedule import BackupSchedule
 from themis_server.clock import Clock
-from themis_server.observability.history import History
+from themis_server.observability.history import MetricsHistory
 
 
 def report_symptoms(
-    status: StatusService, me: str, history: History, audit: Recorder, schedule: BackupSchedule | None, clock: Clock
+    status: StatusService,
+    me: str,
+    history: MetricsHistory,
+    audit: Recorder,
+    schedule: BackupSchedule | None,
+    clock: Clock,
 ) -> None:
     """Make `status` report them; `schedule` is None if this node has no destination."""
 

@@ -7,5 +7,5 @@ ttl, changefeed           deletes expired documents and old change events
 log_retention             deletes expired change images
 point_compaction          compacts and expires time series points
 catalog_sync              registers new collections in the shards
-rules, size_backfill      activates rules versions; measures collections that predate size tracking
+rules, size_measurer      activates rules versions; measures collections that predate size tracking
 """

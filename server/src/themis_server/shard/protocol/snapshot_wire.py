@@ -73,7 +73,7 @@ class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):
     """End the hold and discard the view, whichever exists."""
 
 
-class Stamp(msgspec.Struct, array_like=True, frozen=True):
+class RoundTime(msgspec.Struct, array_like=True, frozen=True):
     """When the round of a restore point has captured the shards, and the point's label."""
 
     era: Era
@@ -85,7 +85,7 @@ class ClockReading(msgspec.Struct, array_like=True, frozen=True):
     """A node's wall clock, the last stamp that it has got, and the time that has elapsed since."""
 
     unix_ms: int
-    last: Stamp | None = None
+    last: RoundTime | None = None
     elapsed_ms: int = 0
 
 
@@ -93,8 +93,8 @@ class EndRound(msgspec.Struct, array_like=True, frozen=True, tag="er"):
     """Like `Release`, for a restore point. This and the following steps exist since release 0.8."""
 
     outline: bytes = b""
-    """If the point was stored: a digest of its catalog listing and its retired shards."""
-    stamp: Stamp | None = None
+    """If the point was stored: a digest of its catalog names and its retired shards."""
+    stamp: RoundTime | None = None
 
 
 class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag="rp"):
@@ -105,8 +105,8 @@ class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag="rp"):
     limit: Annotated[int, Meta(ge=1, le=1000)]
 
 
-class ReadListing(msgspec.Struct, array_like=True, frozen=True, tag="rl"):
-    """Read the catalog listing of such a point."""
+class ReadCatalogNames(msgspec.Struct, array_like=True, frozen=True, tag="rl"):
+    """Read the catalog names of such a point."""
 
     group: _Group
     key: bytes
@@ -118,7 +118,7 @@ class DiscardPoints(msgspec.Struct, array_like=True, frozen=True, tag="dp"):
     group: _Group
 
 
-PointStep = ReadPoints | ReadListing | DiscardPoints
+PointStep = ReadPoints | ReadCatalogNames | DiscardPoints
 SnapshotStep = Hold | Capture | FindCommitted | ApplyIntents | ReadEvents | Renew | Pin | Release | EndRound | PointStep
 
 
@@ -148,6 +148,6 @@ class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     pause_ms: int = 0
     """Of `EndRound`: how long the node refuses further holds for restore points."""
     rows: tuple[tuple[bytes, bytes], ...] = ()
-    """Of `ReadPoints` and `ReadListing`: keys and values."""
+    """Of `ReadPoints` and `ReadCatalogNames`: keys and values."""
     clock: ClockReading | None = None
     """Of `Capture` and those two, since release 0.9."""

@@ -32,11 +32,11 @@ from themis_server.statemachine.history.history_format import (
     Directory,
     Extent,
     Kind,
-    Listing,
     Part,
     Record,
     Remains,
     Segment,
+    TimeIndexEntry,
 )
 from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys, values
@@ -287,33 +287,33 @@ class StoredHistory:
     def _search(self, query: Search) -> tuple[list[tuple[int, bytes]], bytes | None]:
         newest: dict[bytes, int] = {}
         end = None
-        for count, (version, listing) in enumerate(
-            self._listings(query.wanted, min(query.until, query.wanted.until)), 1
+        for count, (version, time_entry) in enumerate(
+            self._time_entries(query.wanted, min(query.until, query.wanted.until)), 1
         ):
             if version < query.wanted.since:
                 break
-            if _passes(query.wanted, listing.documents, listing.collections):
-                newest.setdefault(listing.write_id, version)
+            if _passes(query.wanted, time_entry.documents, time_entry.collections):
+                newest.setdefault(time_entry.write_id, version)
             if len(newest) == query.limit or count == _EXAMINED_MAX:
                 end = version.to_bytes(8)
                 break
         return [(version, write_id) for write_id, version in newest.items()], end
 
-    def _listings(self, wanted: WriteFilter, until: int) -> Iterator[tuple[int, Listing]]:
-        """Yield the versions and listings of the writes and parts that may be large enough, newest first."""
+    def _time_entries(self, wanted: WriteFilter, until: int) -> Iterator[tuple[int, TimeIndexEntry]]:
+        """Yield the versions and time index entries of the writes and parts that may be large enough, newest first."""
         start = (stored.INVERTED - until).to_bytes(8)
         classes = range(stored.size_class(wanted.documents_min), stored.SIZE_CLASSES)
         for segment in reversed(self._segments):
             if segment.first <= until and segment.last >= wanted.since:
-                prefix = keys.history(self._shard, segment.number) + stored.LISTINGS
-                scans = [self._part_listings(prefix + bytes([one]), start) for one in classes]
+                prefix = keys.history(self._shard, segment.number) + stored.TIME_INDEX
+                scans = [self._part_time_entries(prefix + bytes([one]), start) for one in classes]
                 if wanted.documents_min <= 1:
-                    scans += self._singles.listings(segment, wanted.collections, until)
+                    scans += self._singles.time_entries(segment, wanted.collections, until)
                 yield from heapq.merge(*scans, key=itemgetter(0), reverse=True)
 
-    def _part_listings(self, prefix: bytes, start: bytes) -> Iterator[tuple[int, Listing]]:
+    def _part_time_entries(self, prefix: bytes, start: bytes) -> Iterator[tuple[int, TimeIndexEntry]]:
         for key, row in self._scan(prefix, start):
-            yield stored.INVERTED - int.from_bytes(key[_VERSION]), stored.decode_listing(row)
+            yield stored.INVERTED - int.from_bytes(key[_VERSION]), stored.decode_time_entry(row)
 
 
 def _passes(wanted: WriteFilter, documents: int, collections: Iterable[int]) -> bool:

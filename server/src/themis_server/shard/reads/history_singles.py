@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Sequence
 
 from themis_server.statemachine.history import history_format as stored
-from themis_server.statemachine.history.history_format import Listing, Segment, Single
+from themis_server.statemachine.history.history_format import Segment, Single, TimeIndexEntry
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 
@@ -29,18 +29,21 @@ class Singles:
                     yield from [(segment, extent.collection, single) for single in row if single.version in left]
                     left = [version for version in left if version < row[0].version]
 
-    def listings(
+    def time_entries(
         self, segment: Segment, collections: Container[int], until: int
-    ) -> list[Iterator[tuple[int, Listing]]]:
-        """Return the versions and listings up to a version, newest first, for each collection in a segment."""
+    ) -> list[Iterator[tuple[int, TimeIndexEntry]]]:
+        """Return the versions and their entries up to a version, newest first, for each collection in a segment."""
         present = {extent.collection for extent in stored.load_extents(self._view, self._shard, segment.number)}
-        return [self._listings(segment, collection, until) for collection in present if collection in collections]
+        return [self._time_entries(segment, collection, until) for collection in present if collection in collections]
 
-    def _listings(self, segment: Segment, collection: int, until: int) -> Iterator[tuple[int, Listing]]:
+    def _time_entries(self, segment: Segment, collection: int, until: int) -> Iterator[tuple[int, TimeIndexEntry]]:
         for row in self._rows(segment, collection, until):
             for single in reversed(row):
                 if single.version <= until:
-                    yield single.version, Listing(stored.single_id(self._shard, single.version), 1, (collection,))
+                    yield (
+                        single.version,
+                        TimeIndexEntry(stored.single_id(self._shard, single.version), 1, (collection,)),
+                    )
 
     def _rows(self, segment: Segment, collection: int, until: int, limit: int | None = None) -> Iterator[list[Single]]:
         """Yield the rows that begin no later than a version, newest first."""

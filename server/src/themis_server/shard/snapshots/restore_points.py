@@ -15,10 +15,10 @@ from themis_server.shard.protocol.snapshot_wire import (
     ClockReading,
     DiscardPoints,
     EndRound,
-    ReadListing,
+    ReadCatalogNames,
     ReadPoints,
+    RoundTime,
     SnapshotResult,
-    Stamp,
 )
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.commands.command import TrimPoints, encode_command
@@ -41,7 +41,7 @@ class PointRounds:
 
     def __init__(self, hold: WriteHold, clock: Clock) -> None:
         self._clock = clock
-        self._stamp: Stamp | None = None
+        self._stamp: RoundTime | None = None
         self._stamped = self.now()
         self._hold = hold
         self._expiries: dict[bytes, asyncio.TimerHandle] = {}
@@ -96,15 +96,15 @@ class PointRounds:
             self._stamp, self._stamped = step.stamp, captured
         return SnapshotResult(pause_ms=round(self.pause_s * 1000))
 
-    async def serve(self, leader: Replica, step: ReadPoints | ReadListing | DiscardPoints) -> SnapshotResult:
+    async def serve(self, leader: Replica, step: ReadPoints | ReadCatalogNames | DiscardPoints) -> SnapshotResult:
         """Read or discard the points in a shard; raises `ThemisServerError`."""
 
         def read() -> list[tuple[bytes, bytes]]:
             if isinstance(step, ReadPoints):
                 return restore_points.scan_points(leader.engine, step.group, step.start, step.limit)
-            assert isinstance(step, ReadListing)
-            listing = restore_points.load_listing(leader.engine, step.group, step.key)
-            return [] if listing is None else [(step.key, listing)]
+            assert isinstance(step, ReadCatalogNames)
+            names = restore_points.load_catalog_names(leader.engine, step.group, step.key)
+            return [] if names is None else [(step.key, names)]
 
         if isinstance(step, DiscardPoints):
             await leader.propose(encode_command(TrimPoints(b"", b"")))

@@ -28,8 +28,8 @@ from themis_server.shard.protocol.snapshot_wire import (
     Hold,
     OpenIntent,
     Pin,
+    ReadCatalogNames,
     ReadEvents,
-    ReadListing,
     ReadPoints,
     Release,
     Renew,
@@ -139,7 +139,7 @@ class SnapshotViews:
                 self._release(snapshot)
                 versions, captured = ({}, None) if view is None else (view.versions, view.captured)
                 return self.point_rounds.end(step, versions, captured)
-            case ReadPoints() | ReadListing() | DiscardPoints():
+            case ReadPoints() | ReadCatalogNames() | DiscardPoints():
                 return await self.point_rounds.serve(self._leader(step.group), step)
         return SnapshotResult()
 

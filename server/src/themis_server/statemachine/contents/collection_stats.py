@@ -5,7 +5,7 @@
 
 A result computed from a collection stays valid while the version is unchanged. Sizes are those of the stored forms. For
 a collection created under rules version 0, only the change in size since the upgrade is known, until the collection is
-empty or has been measured (`shard.background.size_backfill`).
+empty or has been measured (`shard.background.size_measurer`).
 """
 
 from __future__ import annotations

@@ -6,7 +6,7 @@
     'H' shard:2 0:4 'G' collection:4                          the version of its last change without a record
     'H' shard:2 0:4 'X' collection:4                          the last version of its extents that were trimmed
     'H' shard:2 segment:4 'W' write:8 version:8               a write's `Part` that ends at this version, or `REPLAY`
-    'H' shard:2 segment:4 'T' size class:1 ~version:8         its `Listing`, newest first
+    'H' shard:2 segment:4 'T' size class:1 ~version:8         its `TimeIndexEntry`, newest first
     'H' shard:2 segment:4 'Q' digest:8                        the text of a statement
 
 The rest of a segment is divided into extents, each of one collection and of consecutive versions:
@@ -44,13 +44,13 @@ STATEMENTS: Final = b"Q"
 SINGLES: Final = b"L"
 ENTRIES: Final = b"N"
 LEGACY_ENTRIES: Final = b"K"
-LISTINGS: Final = b"T"
+TIME_INDEX: Final = b"T"
 ENTRY: Final = struct.Struct(">I16sQ")
 HEADER: Final = struct.Struct(">B8sQQ")
 pack_row_key: Final = struct.Struct(">7scIQ").pack
 """Of a row of `SINGLES` or `ENTRIES`, from the prefix of its segment, its kind, its collection and its position."""
 INVERTED: Final = (1 << 64) - 1
-"""A listing's key has this minus its version."""
+"""The key of a `TimeIndexEntry` has this minus its version."""
 REPLAY: Final = b"\xff" * 8
 """In place of a version: a part without changes, whose `first` is the oldest version that a retry has replayed."""
 ID_VERSION_BITS: Final = 48
@@ -58,7 +58,7 @@ ID_VERSION_BITS: Final = 48
 _ID_VERSION_MASK: Final = (1 << ID_VERSION_BITS) - 1
 SIZE_CLASSES: Final = 5
 size_class: Final = partial(bisect_right, (2, 10, 100, 1000))
-"""Of a `WriteLabel.documents`. A search for large writes skips the listings of small ones."""
+"""Of a `WriteLabel.documents`. A search for large writes skips the time index entries of small ones."""
 
 
 class Kind(IntEnum):
@@ -155,7 +155,7 @@ class Single(msgspec.Struct, array_like=True, frozen=True, gc=False):
     began_ms: int
 
 
-class Listing(msgspec.Struct, array_like=True, frozen=True, gc=False):
+class TimeIndexEntry(msgspec.Struct, array_like=True, frozen=True, gc=False):
     """What a search by time needs to know of a `Part`."""
 
     write_id: bytes
@@ -209,7 +209,7 @@ class Directory(msgspec.Struct, array_like=True, frozen=True):
 
 encode: Final = msgspec.msgpack.Encoder().encode
 decode_part: Final = msgspec.msgpack.Decoder(Part).decode
-decode_listing: Final = msgspec.msgpack.Decoder(Listing).decode
+decode_time_entry: Final = msgspec.msgpack.Decoder(TimeIndexEntry).decode
 decode_singles: Final = msgspec.msgpack.Decoder(list[Single]).decode
 decode_extent: Final = msgspec.msgpack.Decoder(Extent).decode
 _decode_remains: Final = msgspec.msgpack.Decoder(Remains).decode

@@ -1,7 +1,7 @@
 """Restore points: consistent cuts of all shards, to which the history can take collections back.
 
 A point is stored in any one shard, by a command that takes no version, so storing it is no reason for another. It
-refers to a listing of the catalog, which is stored only when it has changed. Both are keyed by `label_key`.
+refers to the catalog names, which are stored only when they have changed. Both are keyed by `label_key`.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ class RestorePoint(msgspec.Struct, array_like=True, frozen=True):
     intents: tuple[tuple[int, int], ...] = ()
     """The intents that were committed but not resolved, as (group, version)."""
     listing: str = ""
-    """The key of its listing, in hex."""
+    """The key of its catalog names, in hex."""
     epoch: int = 0
     """Of its token table."""
     undecided: tuple[tuple[int, int], ...] = ()
@@ -102,22 +102,22 @@ def scan_points(reader: Reader, shard: int, start: bytes, limit: int) -> list[tu
     return [(key[len(prefix) :], point) for key, point in reader.scan(prefix + start, end, limit)]
 
 
-def load_listing(reader: Reader, shard: int, key: bytes) -> bytes | None:
-    """Return a stored listing."""
-    return reader.get(keys.catalog_listings_range(shard)[0] + key)
+def load_catalog_names(reader: Reader, shard: int, key: bytes) -> bytes | None:
+    """Return stored catalog names."""
+    return reader.get(keys.catalog_names_range(shard)[0] + key)
 
 
 def store(shard: int, command: StorePoint, overlay: Overlay) -> None:
-    """Store a point, and its listing if that is new."""
+    """Store a point, and its catalog names if they are new."""
     overlay.put(keys.restore_points_range(shard)[0] + command.key, command.point)
     if command.listing:
-        overlay.put(keys.catalog_listings_range(shard)[0] + command.key, command.listing)
+        overlay.put(keys.catalog_names_range(shard)[0] + command.key, command.listing)
 
 
 def trim(shard: int, command: TrimPoints, overlay: Overlay) -> None:
-    """Delete old points and listings."""
+    """Delete old points and catalog names."""
     for (prefix, end), start in (
         (keys.restore_points_range(shard), command.points_from),
-        (keys.catalog_listings_range(shard), command.listings_from),
+        (keys.catalog_names_range(shard), command.listings_from),
     ):
         overlay.delete_range(prefix + start, end)

@@ -34,10 +34,10 @@ from themis_server.statemachine.history.history_format import (
     Directory,
     Extent,
     Kind,
-    Listing,
     Part,
     Segment,
     Single,
+    TimeIndexEntry,
     encode,
     pack_row_key,
     single_id,
@@ -212,9 +212,9 @@ class HistoryWriter:
         prefix, pending = self._prefix, overlay.pending
         row = pending[b"%b%b%b%b" % (prefix, stored.PARTS, write_id, version.to_bytes(8))] = self._encode(part)
         place = stored.size_class(part.documents), (stored.INVERTED - version).to_bytes(8)
-        listing = encode(Listing(write_id, part.documents, tuple(part.counts)))
-        pending[b"%b%b%c%b" % (prefix, stored.LISTINGS, *place)] = listing
-        self._extend(part.first, version, part.began_ms, len(row) + len(listing) + _PART_KEYS_BYTES, overlay)
+        time_entry = encode(TimeIndexEntry(write_id, part.documents, tuple(part.counts)))
+        pending[b"%b%b%c%b" % (prefix, stored.TIME_INDEX, *place)] = time_entry
+        self._extend(part.first, version, part.began_ms, len(row) + len(time_entry) + _PART_KEYS_BYTES, overlay)
 
     def replay(self, label: WriteLabel | None, outcomes: Iterable[Outcome], overlay: Overlay) -> None:
         """Note that a write has changes from an earlier attempt. That began before this label, and is trimmed first."""

@@ -34,7 +34,7 @@ from themis_server.gateway.transactions.tokens import decode_reads
 from themis_server.metadata.catalog import access
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, collection_key, namespace_key
 from themis_server.metadata.catalog.graphs import EdgeDefinition, GraphRecord
-from themis_server.metadata.catalog.records import ConversionHistory, IndexRecord, Quota
+from themis_server.metadata.catalog.records import FormerIds, IndexRecord, Quota
 from themis_server.metadata.ddl import collection_changes, indexes
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.instruments import Instruments
@@ -174,7 +174,7 @@ async def recreate_namespace_colocated(world):
 @change
 async def convert_before_the_topology_arrives(world):
     users = await world.collection("users")
-    await world.store(collection_key(users), replace(users.record, converted=ConversionHistory(users.id, 9, ())))
+    await world.store(collection_key(users), replace(users.record, converted=FormerIds(users.id, 9, ())))
 
 
 @change

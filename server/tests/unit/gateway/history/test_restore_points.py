@@ -105,7 +105,7 @@ async def test_old_points_are_trimmed_and_their_targets_name_the_backup():
             times.append(await mark(node, recorder))
             node.clock.advance(RETENTION_S / 2.5)
         await recorder.trim()
-        assert stored(node) == len(list(node.state.scan(*keys.catalog_listings_range(1)))) == 3
+        assert stored(node) == len(list(node.state.scan(*keys.catalog_names_range(1)))) == 3
         error = await refused(points.reach(Target(times[2]), "app"), UNAVAILABLE)
         assert error.detail.endswith(f"(history.retention_s); use the backup before {times[2]}")
         await points.reach(Target(times[3]), "app")

@@ -8,7 +8,7 @@ from server.tests.unit.inprocess import InProcess
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.history.point_times import Labeled, dated, present
 from themis_server.gateway.history.points import Target
-from themis_server.shard.protocol.snapshot_wire import ClockReading, Stamp
+from themis_server.shard.protocol.snapshot_wire import ClockReading, RoundTime
 from themis_server.statemachine.history.restore_points import Era
 
 YEAR_S = 365 * 86_400
@@ -108,15 +108,15 @@ async def test_a_trim_keeps_the_points_that_a_slow_clock_has_made_look_old():
 
 @pytest.mark.parametrize(("aheads_ms", "step_ms"), [((0, 0, 9000), 0), ((-9000, 0, 0), 0), ((9000, 0, 9000), 9000)])
 def test_most_clocks_decide_the_time_of_a_round(aheads_ms, step_ms):
-    last = Stamp(Era(1, 1, 0), 100_000, 99_500)
+    last = RoundTime(Era(1, 1, 0), 100_000, 99_500)
     now = present([ClockReading(101_000 + ahead_ms, last, 1000) for ahead_ms in aheads_ms])
     assert (now.taken_ms, now.era.skew_ms, now.era == last.era) == (101_000 + step_ms, step_ms, not step_ms)
 
 
 def test_a_node_that_has_restarted_or_missed_rounds_goes_on_from_the_latest_point():
-    old, last = Stamp(Era(1, 1, 0), 50_000, 50_000), Stamp(Era(1, 7, 30_000), 100_000, 99_500)
+    old, last = RoundTime(Era(1, 1, 0), 50_000, 50_000), RoundTime(Era(1, 7, 30_000), 100_000, 99_500)
     readings = [ClockReading(101_000), ClockReading(101_000, old, 21_000), ClockReading(101_000, last, 1000)]
-    assert present(readings) == Stamp(last.era, 101_000, 99_500)
+    assert present(readings) == RoundTime(last.era, 101_000, 99_500)
 
 
 @pytest.mark.parametrize(
@@ -130,6 +130,6 @@ def test_a_node_that_has_restarted_or_missed_rounds_goes_on_from_the_latest_poin
 )
 def test_runs_that_take_turns_at_one_state_are_no_sign_of_a_wrong_clock(points):
     labeled = [Labeled(rank, at_s * 1000, Era(run, run, 0), 1, b"") for rank, at_s, run in points]
-    found = dated(labeled, Stamp(Era(9, 50_000, 0), 60_000, 0))
+    found = dated(labeled, RoundTime(Era(9, 50_000, 0), 60_000, 0))
     assert [one.earliest_ms for one in found] == [one.point.label_ms for one in found]
     assert found[0].latest_ms == 10_000

@@ -9,8 +9,8 @@ import pytest
 from server.tests.unit.inprocess import SHARDS, InProcess, urn
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.shard.background import rules, size_backfill
-from themis_server.shard.background.size_backfill import SizeBackfill
+from themis_server.shard.background import rules, size_measurer
+from themis_server.shard.background.size_measurer import SizeMeasurer
 from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import keys
 
@@ -51,19 +51,19 @@ async def test_what_was_there_before_is_added_to_what_changed_since() -> None:
         await node.write(b'{"longer":true}')
         assert node.sizes() == [None] * SHARDS
 
-        await SizeBackfill(node.state.snapshot).run_once(node.replicas.by_group.values())
+        await SizeMeasurer(node.state.snapshot).run_once(node.replicas.by_group.values())
 
         assert node.sizes() == node.real_sizes()
 
 
 async def test_writes_while_it_is_measured_are_counted_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(size_backfill, "_SLICE", 1)
-    monkeypatch.setattr(size_backfill, "_PAUSE_S", 0)
+    monkeypatch.setattr(size_measurer, "_SLICE", 1)
+    monkeypatch.setattr(size_measurer, "_PAUSE_S", 0)
     async with LegacyNode() as node:
         await node.write(b"{}")
         await node.upgrade()
 
-        measured = asyncio.create_task(SizeBackfill(node.state.snapshot).run_once(node.replicas.by_group.values()))
+        measured = asyncio.create_task(SizeMeasurer(node.state.snapshot).run_once(node.replicas.by_group.values()))
         while not measured.done():
             await node.write(b'{"longer":true}')
             await node.write(b"{}")
@@ -76,7 +76,7 @@ async def test_a_collection_is_measured_only_once_across_leaders() -> None:
     async with LegacyNode() as node:
         await node.write(b"{}")
         await node.upgrade()
-        one, other = (SizeBackfill(node.state.snapshot) for _ in range(2))
+        one, other = (SizeMeasurer(node.state.snapshot) for _ in range(2))
         replicas = node.replicas.by_group.values()
 
         await asyncio.gather(one.run_once(replicas), other.run_once(replicas))

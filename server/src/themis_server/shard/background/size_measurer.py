@@ -26,7 +26,7 @@ _SLICE: Final = 256
 _PAUSE_S: Final = 0.005
 
 
-class SizeBackfill:
+class SizeMeasurer:
     """Measures the collections with incomplete statistics in the shards led here. Event loop only."""
 
     def __init__(self, snapshot: Callable[[], ReadView]) -> None:
