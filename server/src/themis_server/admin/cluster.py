@@ -344,7 +344,7 @@ class ClusterOperations:
             reason = (
                 "is the only voter until another node has taken over; removing it would lose data"
                 if force
-                else "still votes there, or no leader responded; wait, or use force=true if it is gone for good"
+                else "still votes there, or no leader responded; wait, or use force=true (--force) if it is lost"
             )
             raise ThemisServerError(ErrorCode.NODE_IN_USE, f"{format_groups(needed, 'group')}: {node_id} {reason}")
         topology = await self._changes.change(removed)
@@ -396,7 +396,7 @@ class ClusterOperations:
                 raise ThemisServerError(
                     ErrorCode.PLACEMENT_REFUSED,
                     f"{shard_id} has no leader to copy it to {to}: restart its nodes, or, if they are "
-                    "destroyed, use force=true to give up the data that only they hold",
+                    "destroyed, use force=true (--force) to give up the data that only they hold",
                 )
             return moved
 

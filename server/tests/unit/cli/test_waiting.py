@@ -92,7 +92,7 @@ def test_a_drain_without_a_successor_gives_a_hint(capsys: pytest.CaptureFixture[
     for spare in (True, False):
         for metadata, on in (("learner", ["shard_001"]), ("voter", [])):
             cluster = Cluster(on, voters=len(on), learners=0, metadata=metadata, spare=spare)
-            with pytest.raises(AdminError):
+            with pytest.raises(AdminError, match="repeat this command to finish, or run: undrain node-3"):
                 waiting.until_drained(cluster, patient(0), "node-3")  # type: ignore[arg-type]
             assert ("add a node" in capsys.readouterr().err) != spare
 

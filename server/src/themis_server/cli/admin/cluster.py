@@ -193,8 +193,9 @@ def replace_replica(client: Client, options: argparse.Namespace) -> int:
     response = client.request("POST", f"{path}/replace-replica", body)
     waiting.until_settled(client, options, options.shard)
     members = ", ".join(replica["node_id"] for replica in response["replicas"])
+    text = f"target placement of {response['shard_id']}: {members} (epoch {response['epoch']})"
     return _print_result(
-        response, options, f"target placement of {response['shard_id']}: {members} (epoch {response['epoch']})"
+        response, options, f"{text}\nBalancing may move it back, unless add-shard pins it to its node."
     )
 
 

@@ -123,7 +123,7 @@ def until_drained(client: Client, options: argparse.Namespace, node: str) -> Non
         no_successor = len(others) < _ENOUGH_VOTERS <= factor and any(others <= _voters(group) for group in metadata)
         return f"{node} is still a metadata voter{_NO_SUCCESSOR_HINT if no_successor else ''}" if votes else ""
 
-    poll(options, pending)
+    poll(options, pending, on_timeout=f"the drain continues; repeat this command to finish, or run: undrain {node}")
 
 
 def _metadata(client: Client) -> list[Any]:

@@ -126,7 +126,7 @@ def remove(topology: Topology, node_id: str, *, force: bool = False) -> Topology
         holdings += ["a vote on the metadata"] if votes else []
         raise ThemisServerError(
             ErrorCode.NODE_IN_USE,
-            f"{node_id} holds {' and '.join(holdings)}; drain it first, or use force=true if it is gone for good",
+            f"{node_id} holds {' and '.join(holdings)}; drain it first, or use force=true (--force) if it is lost",
         )
     sole = [shard.shard_id for shard in shards if shard.voters == {node_id}]
     if topology.metadata and _voters(topology.metadata) == {node_id}:
