@@ -25,6 +25,7 @@ from benchmarks.load import requests, wrk
 from benchmarks.load.orders import NAMESPACE
 from benchmarks.load.rows import store
 from themis import AsyncThemisClient, ThemisClient, ThemisError
+from tools.calibration import calibration_s
 
 NODE_COUNTS: Final = (3, 6, 12)
 ROUNDS: Final = 3
@@ -71,6 +72,9 @@ _KEYS_S: Final = 2
 _BUILDS_MAX: Final = 8
 _TIMEOUT_S: Final = 600
 _IDLE_S: Final = 2.0
+_CALIBRATION_STEPS: Final = 2_000_000
+_REFERENCE_S: Final = 0.15
+"""The clusters run minutes apart, so all CPU times are scaled to a core that needs this long for the calibration."""
 
 Capacities = Mapping[tuple[str, str], Series]
 """By workload and data, as in `GOALS`."""
@@ -219,10 +223,11 @@ def _cpu_s(pids: Sequence[int], work: Callable[[], object]) -> list[float]:
 
 def _capacity(pids: Sequence[int], idle_cores: Sequence[float], work: Callable[[], int]) -> float:
     done: list[int] = []
-    began_s = time.monotonic()
+    before_s, began_s = calibration_s(_CALIBRATION_STEPS), time.monotonic()
     used_s = _cpu_s(pids, lambda: done.append(work()))
     took_s = time.monotonic() - began_s
-    return done[0] / max(cpu_s - idle * took_s for cpu_s, idle in zip(used_s, idle_cores, strict=True))
+    slowness = (before_s + calibration_s(_CALIBRATION_STEPS)) / 2 / _REFERENCE_S
+    return slowness * done[0] / max(cpu_s - idle * took_s for cpu_s, idle in zip(used_s, idle_cores, strict=True))
 
 
 def figures(results: Mapping[int, Capacities]) -> list[Figure]:

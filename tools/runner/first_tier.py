@@ -14,6 +14,7 @@ from typing import Final
 import pytest
 
 from tools import matrices
+from tools.calibration import calibration_s
 from tools.runner import layout
 
 BUDGET_S: Final = 240.0
@@ -65,7 +66,7 @@ class CpuBudget:
         """Add a test's time. Calibrate once for each file, since a host's speed varies."""
         if hasattr(report, "cpu_s") and "PYTEST_XDIST_WORKER" not in os.environ:
             if report.fspath not in self._by_file:
-                self._calibrations_s.append(_calibration_s())
+                self._calibrations_s.append(calibration_s(_CALIBRATION_STEPS))
             self._by_file[report.fspath] += report.cpu_s
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
@@ -95,9 +96,3 @@ class CpuBudget:
 def _cpu_s() -> float:
     times = os.times()
     return time.process_time() + times.children_user + times.children_system
-
-
-def _calibration_s() -> float:
-    begun_s = time.thread_time()
-    sum(number * number % 7 for number in range(_CALIBRATION_STEPS))
-    return time.thread_time() - begun_s

@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import IO, NamedTuple
 
 from tools import bootstrap, matrices, sdks, steps, tree
+from tools.calibration import calibration_s
 from tools.machine import Need
 from tools.progress import seconds
 from tools.runner import changes, layout, programs, record, reports
@@ -283,14 +284,7 @@ def _print_times(results: Sequence[Result], took_s: float) -> None:
     print(f"\n{table(results, steps.usage)}")
     print(f"Finished in {seconds(took_s)}, with {seconds(cpu_s)} of CPU time.")
     if len(results) > len(PARTS) / 2:
-        print(f"The calibration loop takes {_calibration_s():.2f} s on this host.")
-
-
-def _calibration_s() -> float:
-    """Time a fixed loop, which tells a slow host from a suite that has grown."""
-    begun_s = time.monotonic()
-    sum(number * number % 7 for number in range(_CALIBRATION_STEPS))
-    return time.monotonic() - begun_s
+        print(f"The calibration loop takes {calibration_s(_CALIBRATION_STEPS):.2f} s on this host.")
 
 
 def table(results: Sequence[Result], build: steps.Usage) -> str:
