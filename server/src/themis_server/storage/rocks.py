@@ -538,7 +538,10 @@ class RocksEngine:
                 raise failure from error
 
     def _check_space_to_reopen(self) -> None:
-        needed = _OPEN_BYTES + sum(log.stat().st_size for log in self.path.glob("*.log"))
+        needed = _OPEN_BYTES
+        for log in self.path.glob("*.log"):
+            with contextlib.suppress(FileNotFoundError):  # RocksDB deletes a flushed log in the background
+                needed += log.stat().st_size
         free = shutil.disk_usage(self.path).free
         if free < needed:
             raise DiskFull(f"cannot reopen {self.path}: {free} bytes are free, up to {needed} are needed")

@@ -32,7 +32,7 @@ INCREMENT = "LET c = DOCUMENT('jobs/j1') UPDATE c WITH {n: c.n + 1} IN jobs RETU
 PATCH = "UPDATE 'j1' WITH {at: RAND()} IN jobs"
 INSERT = "INSERT {n: 0} INTO jobs RETURN NEW"
 TAKE = "FOR j IN jobs FILTER j.n == @n LIMIT 1 REMOVE j IN jobs RETURN OLD._key"
-_numbers = count()
+_numbers, _slots = count(), count()
 
 
 class App:
@@ -42,7 +42,7 @@ class App:
         self.server, self.node, self.namespace = server, server.node, namespace or f"app{next(_numbers)}"
 
     async def create(self, placement: str):
-        slot = self.node.topology.shard_map.slots("shard_001")[next(_numbers)] if placement == "colocated" else None
+        slot = self.node.topology.shard_map.slots("shard_001")[next(_slots)] if placement == "colocated" else None
         self.node.catalog.default_slot = lambda: slot
         await self.node.catalog.ensure(prefix("jobs", self.namespace), 5)
         await self.run("FOR i IN 1..8 INSERT {_key: CONCAT('j', i), n: 0} INTO jobs")
