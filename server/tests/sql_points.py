@@ -89,7 +89,9 @@ def check_generated_statements(db: ThemisClient, nodes: Sequence[Ask], seed: int
             found = rows_of(ask(f"SELECT n, epoch_ns(time), host FROM {table}"))
             assert sorted(found) == [(n, *one) for n, one in written.items()]
         narrowed = 0
-        for number, (pushed, unpushed) in enumerate(statements(seed, count, table)):
+        for number, (pushed, unpushed) in enumerate(statements(seed, count + 50, table)):
+            if number >= count and narrowed:  # a few random statements may all need every point
+                break
             ask = nodes[number % len(nodes)]
             found, expected = ask(pushed), ask(unpushed)
             assert Counter(rows_of(found)) == Counter(rows_of(expected)), pushed
