@@ -197,8 +197,6 @@ cases:
   collections: {fresh: document}
   steps:
   - {call: db, args: {<<: *fresh, method: set_schema}, value: null}
-  # Without rows, the type can only come from the schema.
-  - {call: db, args: {method: sql, query: SELECT typeof(max(price)) AS price FROM fresh}, value: [{price: {$$regex: ^DECIMAL}}]}
   - call: db
     args: {<<: *fresh, method: put_many, items: {a: {<<: *full, price: "0.1"}, b: {<<: *full, price: "0.2"}, c: {title: bare}}}
     value: 3
@@ -211,6 +209,9 @@ cases:
     value: [{exact: true, numbers: 8, price: {$$regex: ^DECIMAL}, opened: {$$regex: ^TIMESTAMP.*WITH TIME ZONE}}]
   - {call: db, args: {method: put, collection: fresh, key: d, data: {title: new, status: closed}}, error: &violation {kind: api, type: SchemaViolation}}
   - {call: db, args: {method: put, collection: fresh, key: d, data: {credits: 1}}, error: *violation}
+  # Without the schema's word, only short fractions are decimals.
+  - {call: db, args: {<<: *fresh, method: put_many, items: {e: {<<: *full, price: "0.3333333333333333"}}}, value: 1}
+  - {call: db, args: {method: sql, query: SELECT typeof(max(price)) AS price FROM fresh}, value: [{price: {$$regex: ^DECIMAL}}]}
 
 - name: a-key-from-a-sequence-needs-only-the-insert
   about: In a transaction as outside of one. The role cannot call next_value.
